@@ -8,6 +8,12 @@ export function keyOf(object: KubeObject): string {
   return namespace === undefined || namespace === "" ? name ?? "" : `${namespace}/${name ?? ""}`;
 }
 
+/** For an index: the key of the object that a label names in this object's namespace, or none without the label. */
+export function keysByLabel({ metadata }: Readonly<KubeObject>, label: string): string[] {
+  const name = metadata?.labels?.[label];
+  return name === undefined ? [] : [`${metadata?.namespace}/${name}`];
+}
+
 /** The namespace and name in a key of {@linkcode keyOf}. */
 export function splitKey(key: string): { namespace?: string; name: string } {
   const slash = key.indexOf("/");

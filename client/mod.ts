@@ -4,7 +4,7 @@ export type * from "./types.ts";
 export { createBatchingTransport } from "./batching.ts";
 export { createYieldingLanes } from "./yielding.ts";
 export { type AccessAttributes, createDelegatedAuth, type DelegatedAuth } from "./delegated_auth.ts";
-export { keyOf, splitKey } from "./cache.ts";
+export { keyOf, keysByLabel, splitKey } from "./cache.ts";
 export {
   ApiError,
   isAlreadyExists,

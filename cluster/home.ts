@@ -64,7 +64,7 @@ export const layout = {
   network: "run/network",
   /** A JSON list of the address ranges of other machines that may connect to pods. */
   peers: "run/peers.json",
-  /** Of a federation's hub: its members on this machine, whose pods may connect to one another. */
+  /** In a federation's hub, the list of its members on this machine, whose pods may connect to one another. */
   localMembers: "run/local-members.json",
   /** Of such a member: a JSON list of the other members' address ranges. */
   linkedClusters: "run/linked-clusters.json",

@@ -2,7 +2,7 @@ import type { EndpointSlice, Namespace, Pod, Service } from "../../api/gen/types
 import type { KubeObject } from "../../api/meta.ts";
 import { importNameLabel } from "../../api/multicluster.ts";
 import { endpointSlices, namespaces, pods, type ResourceInfo, services } from "../../api/resources.ts";
-import { createInformer, type Informer, type InformerDeps, type RestClient } from "../../client/mod.ts";
+import { createInformer, type Informer, type InformerDeps, keysByLabel, type RestClient } from "../../client/mod.ts";
 import { addressKey } from "./core/addresses.ts";
 import { clusterAddresses } from "./core/cluster.ts";
 import type { ClusterView } from "./types.ts";
@@ -24,12 +24,6 @@ const serviceLabel = "kubernetes.io/service-name";
 function slim<T extends KubeObject>(object: T): T {
   const { managedFields: _managed, annotations: _annotations, ...metadata } = object.metadata ?? {};
   return { ...object, metadata };
-}
-
-/** The `namespace/name` of the object that a label names. */
-function keysBy(label: string, { metadata }: Readonly<KubeObject>): string[] {
-  const name = metadata?.labels?.[label];
-  return name === undefined ? [] : [`${metadata?.namespace}/${name}`];
 }
 
 /** The cluster's names, from its API: kept up by watches, so a change is answered as soon as it is heard of. */
@@ -55,16 +49,16 @@ export function watchCluster(deps: InformerDeps & { readonly client: RestClient 
     namespaces: watch<Namespace & KubeObject>(namespaces, slim, {}),
     services: watch<Service & KubeObject>(services, slim, {
       address: (service) => clusterAddresses(service).map(addressKey),
-      import: (service) => keysBy(importNameLabel, service),
+      import: (service) => keysByLabel(service, importNameLabel),
     }),
     slices: watch<EndpointSlice & KubeObject>(endpointSlices, slim, {
-      service: (slice) => keysBy(serviceLabel, slice),
-      import: (slice) => keysBy(importNameLabel, slice),
+      service: (slice) => keysByLabel(slice, serviceLabel),
+      import: (slice) => keysByLabel(slice, importNameLabel),
       address: ({ endpoints }) => (endpoints ?? []).flatMap((each) => (each.addresses ?? []).map(addressKey)),
     }),
   };
   let imports = 0;
-  const count = (service: Readonly<Service>) => keysBy(importNameLabel, service).length;
+  const count = (service: Readonly<Service>) => keysByLabel(service, importNameLabel).length;
   seen.services.subscribe({
     added: (service) => imports += count(service),
     updated: (old, service) => imports += count(service) - count(old),

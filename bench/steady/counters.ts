@@ -21,7 +21,7 @@ export const counterNames = [
   "syncs",
 ] as const;
 
-/** Of one process. `wakeUps` are the main thread's and `handOvers` the other threads'. Without perf, system calls are absent. */
+/** One process's counters. `wakeUps` are the main thread's and `handOvers` the other threads'. Without perf, system calls are absent. */
 export type Counts = Partial<Record<typeof counterNames[number], number>>;
 
 interface Sample {

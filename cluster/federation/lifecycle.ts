@@ -25,7 +25,7 @@ const defaultMembers = 3;
 const startsAtOnce = 4;
 
 export interface FederationRequest {
-  /** Of the hub. */
+  /** The name of the hub's cluster. */
   readonly name: string;
   /** Default: those that the federation has, or three for a new one. */
   readonly members?: number | undefined;
@@ -34,7 +34,7 @@ export interface FederationRequest {
   /** For members that do not exist yet. */
   readonly member: Pick<UpRequest, "workers" | "hollowNodes" | "runtime" | "moreAddOns" | "addOns">;
   readonly timers: UpRequest["timers"];
-  /** Of the hub's API. */
+  /** The port of the hub's API. */
   readonly port?: number | undefined;
 }
 

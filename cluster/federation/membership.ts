@@ -34,7 +34,7 @@ const accountRemovalMs = 5_000;
 
 export interface MemberRequest {
   readonly name: string;
-  /** Of somebody who may create the account. They are used once, and not stored. */
+  /** The credentials of somebody who may create the account. They are used once, and not stored. */
   readonly access: TransportOptions;
   readonly zones?: readonly string[] | undefined;
   readonly region?: string | undefined;

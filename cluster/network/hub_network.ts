@@ -28,7 +28,7 @@ export function withHubNetwork(
   const queue = createWorkQueue<"members">(platform, { maxDelayMs: responseMs });
   /** The names of the rootless members, by the range of their pods. */
   const rootless = new Map<string, string>();
-  /** Of members whose workers simulate their pods, at addresses of the loopback. */
+  /** Whether a loopback address belongs to a member whose workers simulate their pods. */
   let isSimulated = inRanges([]);
   let proxy: Component | null = null;
   let isStopped = false;

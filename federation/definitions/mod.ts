@@ -9,6 +9,7 @@ import {
   about,
   anyObject,
   boolean,
+  conditionColumn,
   conditions,
   count,
   definer,
@@ -91,10 +92,6 @@ const rebalancer = about(
     status: anyObject,
   }),
 );
-
-function conditionColumn(type: string): string {
-  return `.status.conditions[?(@.type=="${type}")].status`;
-}
 
 const bindingColumns = { Scheduled: conditionColumn("Scheduled"), FullyApplied: conditionColumn("FullyApplied") };
 const policyColumns = {

@@ -3,7 +3,19 @@ import type { Manifest } from "../../addons/common/manifests.ts";
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { multiclusterVersions, serviceExports, serviceImports } from "../../api/multicluster.ts";
 import { customResourceDefinitions } from "../../api/resources.ts";
-import { about, conditions, definer, integer, list, listOf, object, oneOf, string, stringMap } from "./schema.ts";
+import {
+  about,
+  conditionColumn,
+  conditions,
+  definer,
+  integer,
+  list,
+  listOf,
+  object,
+  oneOf,
+  string,
+  stringMap,
+} from "./schema.ts";
 
 const definition = definer();
 
@@ -45,12 +57,8 @@ function inAllVersions([, object]: Manifest): CustomResourceDefinition {
   return { ...rest, spec: { ...spec, versions } };
 }
 
-function statusOf(type: string): string {
-  return `.status.conditions[?(@.type=="${type}")].status`;
-}
-
 export const exportDefinition: CustomResourceDefinition = inAllVersions(
-  definition(serviceExports, exportSchema, { Valid: statusOf("Valid"), Conflict: statusOf("Conflict") }),
+  definition(serviceExports, exportSchema, { Valid: conditionColumn("Valid"), Conflict: conditionColumn("Conflict") }),
 );
 export const importDefinition: CustomResourceDefinition = inAllVersions(
   definition(serviceImports, importSchema, { Type: ".spec.type", IP: ".spec.ips[0]" }),

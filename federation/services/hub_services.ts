@@ -1,12 +1,11 @@
 import type { EndpointSlice, Service } from "../../api/gen/types.ts";
 import { serviceExports, serviceImports } from "../../api/multicluster.ts";
 import { endpointSlices, services } from "../../api/resources.ts";
-import { keyOf, type RestClient, splitKey } from "../../client/mod.ts";
+import { keyOf, keysByLabel, type RestClient, splitKey } from "../../client/mod.ts";
 import type { Log } from "../../platform/mod.ts";
 import { onChange, type Scope } from "../context.ts";
 import { planLoadBalancer } from "./core/load_balancer.ts";
 import { manager, serviceNameLabel, sliceManagedByLabel, type Source } from "./core/types.ts";
-import { keysByLabel } from "./member_cache.ts";
 import { performWrites, startQueue } from "./writer.ts";
 
 export interface HubServices {

@@ -7,6 +7,7 @@ import {
   type Informer,
   type InformerDeps,
   keyOf,
+  keysByLabel,
   type RestClient,
   splitKey,
 } from "../../client/mod.ts";
@@ -23,12 +24,6 @@ export interface CacheEvents {
   /** Something that was imported into this member has changed. */
   importChanged(key: string): void;
   namespaceAdded(name: string): void;
-}
-
-/** The key that a label of the object names, in the object's namespace. */
-export function keysByLabel({ metadata }: Readonly<KubeObject>, label: string): string[] {
-  const name = metadata?.labels?.[label];
-  return name === undefined ? [] : [`${metadata?.namespace}/${name}`];
 }
 
 function isCopy(slice: Readonly<KubeObject>): boolean {
