@@ -1,14 +1,10 @@
 import assert from "node:assert/strict";
-import { ScratchHome } from "../cluster/testing.ts";
+import { ScratchHome, specText } from "../cluster/testing.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
 import { leafVerbs } from "./verbs/testing.ts";
 
 function homeWith(names: readonly string[], current = ""): ScratchHome {
-  const counts = { controlPlanes: 1, workers: 1, hollowNodes: 0, slice: 64, port: 1 };
-  const specs = names.map((name) => [
-    `${name}/cluster.json`,
-    JSON.stringify({ version: 1, name, clusterId: "c", runtime: "hollow", timers: "fast", ...counts }),
-  ]);
+  const specs = names.map((name) => [`${name}/cluster.json`, specText(name)]);
   return new ScratchHome({ ...Object.fromEntries(specs), kubeconfig: `current-context: "${current}"\n` });
 }
 

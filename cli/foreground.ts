@@ -16,6 +16,8 @@ export async function runInForeground(
   }
   // Ctrl-C reaches the whole foreground process group by itself.
   using _interrupt = onSignals(() => {}, ["SIGINT"]);
-  using _terminate = onSignals(() => child.kill("SIGTERM"), ["SIGTERM", "SIGHUP"]);
+  using _terminate = onSignals(() => child.kill("SIGTERM"), ["SIGTERM"]);
+  // As itself, so that a program under nohup ignores it.
+  using _hangUp = onSignals(() => child.kill("SIGHUP"), ["SIGHUP"]);
   return (await child.status).code;
 }

@@ -6,7 +6,7 @@ import { onSignals, signalProcess } from "../cluster/host/processes.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { type ClusterSpec, isRootless } from "../cluster/model/spec.ts";
 import { runningApi } from "./addons.ts";
-import { spawnKubectl } from "./kubectl.ts";
+import { kubectlFor } from "./kubectl.ts";
 import { note, print } from "./output.ts";
 
 export interface OpenRequest {
@@ -87,7 +87,8 @@ async function reachableAddress({ spec, status }: Service, { port }: ServicePort
 /** @return kubectl's exit code, 0 when the user ended it */
 async function forward(spec: ClusterSpec, args: string[], show: (address: string) => void): Promise<number> {
   const command = ["port-forward", "--address", "127.0.0.1", ...args];
-  const child = await spawnKubectl(spec, command, { stdin: "null", stdout: "piped" });
+  const { program, env } = await kubectlFor(spec);
+  const child = new Deno.Command(program, { args: command, env, stdin: "null", stdout: "piped" }).spawn();
   let isEnded = false;
   using _signals = onSignals(() => {
     if (!isEnded) signalProcess(child.pid, "SIGTERM");

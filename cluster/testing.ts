@@ -1,3 +1,11 @@
+import type { ClusterSpec } from "./model/spec.ts";
+
+/** For tests: the `cluster.json` of a cluster that has never run. */
+export function specText(name: string, fields: Partial<ClusterSpec> = {}): string {
+  const counts = { controlPlanes: 1, workers: 1, hollowNodes: 0, slice: 64, port: 1 };
+  return JSON.stringify({ version: 1, name, clusterId: "c", runtime: "hollow", timers: "fast", ...counts, ...fields });
+}
+
 /** For tests: a temporary `SAUROPOD_HOME` with the given files, and `KUBECONFIG` inside it. */
 export class ScratchHome implements Disposable {
   readonly path = Deno.makeTempDirSync({ prefix: "sauropod-home-" });
