@@ -4,7 +4,7 @@ import { usageError } from "../../cluster/errors.ts";
 import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
 import { federationKubeconfig, writeFederationKubeconfig } from "../../cluster/federation/kubeconfig.ts";
 import { joinMember, leaveMember } from "../../cluster/federation/membership.ts";
-import { clusterNameOf } from "../../cluster/federation/names.ts";
+import { memberSpecOf } from "../../cluster/federation/names.ts";
 import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";
 import type { Platform } from "../../platform/mod.ts";
@@ -50,9 +50,8 @@ export async function leave(hub: ClusterSpec, member: string, waitMs: number): P
   const problem = await leaveMember(hub, member, waitMs, toolPlatform());
   ok(`${member} has left; the objects in it stay`);
   if (problem !== null) note(problem);
-  if (!ownMembersOf(hub).includes(member)) return;
-  const name = clusterNameOf(hub.name, member);
-  note(`deno task cluster down --name ${name} deletes the cluster, and so does federation down`);
+  const own = ownMembersOf(hub).includes(member) ? await memberSpecOf(hub.name, member) : null;
+  if (own !== null) note(`deno task cluster down --name ${own.name} deletes the cluster, and so does federation down`);
 }
 
 /** `cluster federation kubeconfig` */

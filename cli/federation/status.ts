@@ -4,7 +4,7 @@ import { nullIfNotFound } from "../../client/mod.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
 import { listMembers, nameOf, readyCondition, withHub } from "../../cluster/federation/members.ts";
-import { clusterNameOf } from "../../cluster/federation/names.ts";
+import { memberSpecOf } from "../../cluster/federation/names.ts";
 import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
 import { balancerUrl } from "../../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";
@@ -78,7 +78,7 @@ function readStatus(hub: ClusterSpec, platform: Platform): Promise<FederationSta
       client.list<ResourceBinding>(resourceBindings).catch(nullIfNotFound),
       client.list<ResourceBinding>(clusterResourceBindings).catch(nullIfNotFound),
     ]);
-    const rows = members.map((member) => memberRow(hub, member));
+    const rows = await Promise.all(members.map((member) => memberRow(hub, member)));
     const ready = new Set(rows.filter(({ state }) => state === "Ready").map(({ name }) => name));
     return {
       name: hub.name,
@@ -89,16 +89,17 @@ function readStatus(hub: ClusterSpec, platform: Platform): Promise<FederationSta
   });
 }
 
-function memberRow(hub: ClusterSpec, member: Cluster): MemberRow {
+async function memberRow(hub: ClusterSpec, member: Cluster): Promise<MemberRow> {
   const { metadata, spec, status } = member;
   const name = nameOf(member);
   const condition = readyCondition(member);
+  const own = ownMembersOf(hub).includes(name) ? await memberSpecOf(hub.name, name) : null;
   const isReady = condition?.status === "True";
   return {
     name,
     state: metadata?.deletionTimestamp ? "Leaving" : isReady ? "Ready" : "NotReady",
     message: isReady ? "" : condition?.message ?? "not probed yet",
-    cluster: ownMembersOf(hub).includes(name) ? clusterNameOf(hub.name, name) : null,
+    cluster: own?.name ?? null,
     apiServer: spec.apiEndpoint,
     version: status?.kubernetesVersion ?? "",
     zones: spec.zones ?? (spec.zone ? [spec.zone] : []),

@@ -108,7 +108,7 @@ const up = verb({
 
 const down = verb({
   name: "down",
-  summary: "delete the hub and the members that `federation up` created; joined clusters stay (idempotent)",
+  summary: "delete the hub and the members that `federation up` created; all other clusters stay (idempotent)",
   flags: { name: hubFlag, wait: stretchFlag },
   run: async ({ name, wait }) => (await import("../federation/lifecycle.ts")).down(name, wait),
 });

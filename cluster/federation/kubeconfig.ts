@@ -8,10 +8,9 @@ import type { Platform } from "../../platform/mod.ts";
 import { dataDirectory, writeTextAtomic } from "../home.ts";
 import { kubeconfigText } from "../kubeconfig/kubeconfig_file.ts";
 import type { ClusterSpec } from "../model/spec.ts";
-import { readSpec } from "../spec_file.ts";
 import { ownMembersOf } from "./hub_state.ts";
 import { listMembers, nameOf, readCredentials, requireMember, withHub } from "./members.ts";
-import { clusterNameOf, hubContext } from "./names.ts";
+import { hubContext, memberSpecOf } from "./names.ts";
 
 interface Context {
   readonly name: string;
@@ -34,7 +33,7 @@ export async function federationKubeconfig(
   const contexts = await withHub(hub, platform, async (client) => {
     const members = await listMembers(client);
     async function contextOf(name: string): Promise<Context> {
-      const own = ownMembersOf(hub).includes(name) ? await readSpec(clusterNameOf(hub.name, name)) : null;
+      const own = ownMembersOf(hub).includes(name) ? await memberSpecOf(hub.name, name) : null;
       if (own !== null) return await adminContext(name, own);
       return accountContext(name, await readCredentials(client, requireMember(members, name)));
     }

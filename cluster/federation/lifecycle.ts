@@ -187,7 +187,7 @@ export async function federationDown(
   using _lock = await lockFederation(name, waitMs);
   const clusters = await removable(name);
   const hub = clusters.find((each) => each.name === name)?.spec;
-  if (hub) await removeJoinedAccounts(hub, onNote, platform);
+  if (hub) await removeJoinedAccounts(hub, clusters.flatMap(({ spec }) => spec ?? []), onNote, platform);
   const failures = await forEachCluster(clusters.map(({ name, spec }) => ({
     name,
     async run() {

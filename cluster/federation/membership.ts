@@ -13,7 +13,7 @@ import { failedError, notReadyError } from "../errors.ts";
 import { stopCluster } from "../lifecycle/bring_up.ts";
 import { balancerUrl } from "../model/addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
-import { readSpec, requireSpec } from "../spec_file.ts";
+import { requireSpec } from "../spec_file.ts";
 import { accountName, createAccount, removeAccount } from "./account.ts";
 import { changeOwnMembers, lockFederation, ownMembersOf } from "./hub_state.ts";
 import {
@@ -26,7 +26,7 @@ import {
   requireMember,
   withHub,
 } from "./members.ts";
-import { clusterNameOf, federationCommand, zoneOf } from "./names.ts";
+import { clusterNameOf, federationCommand, memberSpecOf, requireHub, zoneOf } from "./names.ts";
 
 const pollMs = 50;
 /** A member that takes longer keeps the hub's account. */
@@ -44,12 +44,13 @@ export interface MemberRequest {
 
 /** Joining a member again under its name renews its address and credentials. @returns when its token expires, if it does */
 export async function joinMember(
-  hub: ClusterSpec,
+  { name: hubName }: Pick<ClusterSpec, "name">,
   request: MemberRequest,
   waitMs: number,
   platform: Platform,
 ): Promise<string | undefined> {
-  using _lock = await lockFederation(hub.name, waitMs);
+  using _lock = await lockFederation(hubName, waitMs);
+  const hub = await requireHub(hubName);
   const expiresAt = await register(hub, request, { isOwn: false, waitMs }, platform);
   await waitForMembers(hub, [request.name], waitMs, platform);
   return expiresAt;
@@ -165,7 +166,7 @@ async function store(
 export function requireFreeNames(hub: ClusterSpec, names: readonly string[], platform: Platform): Promise<void> {
   return withHub(hub, platform, async (client) => {
     for (const member of (await listMembers(client)).filter((each) => names.includes(nameOf(each)))) {
-      const own = await readSpec(clusterNameOf(hub.name, nameOf(member)));
+      const own = await memberSpecOf(hub.name, nameOf(member));
       if (own !== null && balancerUrl(own) === member.spec.apiEndpoint) continue;
       throw failedError(`A cluster that was joined is called "${nameOf(member)}": no member was added`, {
         hint: `${federationCommand(hub.name, `leave ${nameOf(member)}`)}, and join it under another name`,
@@ -207,12 +208,14 @@ function whyNotReady(member: Cluster): string | null {
 
 /** Objects in the member stay, and so does a cluster that `up` made. @returns a sentence if the hub's account stays too */
 export async function leaveMember(
-  hub: ClusterSpec,
+  { name: hubName }: Pick<ClusterSpec, "name">,
   name: string,
   waitMs: number,
   platform: Platform,
 ): Promise<string | null> {
-  using _lock = await lockFederation(hub.name, waitMs);
+  using _lock = await lockFederation(hubName, waitMs);
+  // The command that had the lock may have added members, or deleted the hub.
+  const hub = await requireHub(hubName);
   return await withHub(hub, platform, async (client) => {
     const members = await listMembers(client);
     if (ownMembersOf(hub).includes(name)) {
@@ -231,14 +234,17 @@ export async function leaveMember(
   });
 }
 
-/** Before a hub is deleted. Its own members go with it. */
+/** Before a hub is deleted. @param deleted the clusters that go with it, of which one may have left and been joined again */
 export async function removeJoinedAccounts(
   hub: ClusterSpec,
+  deleted: readonly ClusterSpec[],
   onNote: (line: string) => void,
   platform: Platform,
 ): Promise<void> {
   const removals = await withHub(hub, platform, async (client) => {
-    const joined = (await listMembers(client)).filter((each) => !ownMembersOf(hub).includes(nameOf(each)));
+    const joined = (await listMembers(client)).filter((each) =>
+      !ownMembersOf(hub).includes(nameOf(each)) && !deleted.map(balancerUrl).includes(each.spec.apiEndpoint)
+    );
     return await Promise.all(joined.map(async (member) => {
       return { name: nameOf(member), remove: await accountRemoval(hub, client, member, platform) };
     }));

@@ -30,6 +30,12 @@ export function belongsTo(hub: string, { name, federation }: Pick<ClusterSpec, "
   return federation.hub === hub && name === clusterNameOf(hub, federation.name);
 }
 
+/** The cluster that `federation up` made for a member. Null: it was deleted, though another may have its name now. */
+export async function memberSpecOf(hub: string, member: string): Promise<ClusterSpec | null> {
+  const spec = await readSpec(clusterNameOf(hub, member)).catch(() => null);
+  return spec !== null && belongsTo(hub, spec) ? spec : null;
+}
+
 /** Also of a cluster whose removal was interrupted. Null: there is none, or it cannot be read. */
 export async function lastSpecOf(name: string): Promise<ClusterSpec | null> {
   const removed = `${dataDirectory(name)}/${layout.removedSpec}`;

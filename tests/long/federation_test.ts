@@ -175,6 +175,32 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
   });
 });
 
+Deno.test("federation: a cluster is called its own, or said to stay, by what it is and not by its name", async (t) => {
+  await using test = await TestHome.make(simulated);
+  const federationOk = (...args: string[]) => test.clusterOk("federation", ...args);
+  const kubeconfigOf = (name: string) => `${test.home}/clusters/${name}/kubeconfig`;
+  await federationOk("up", "--members", "2");
+  await test.clusterOk("down", "--name", "member1");
+  await test.clusterOk("up", "--name", "member1", "--all-in-one", "--workers", "1");
+
+  await t.step("a user's cluster with a deleted member's name does not get that member's context", async () => {
+    const authority = /certificate-authority-data: (\S+)/.exec(await Deno.readTextFile(kubeconfigOf("member1")))?.[1];
+    assert.ok(authority !== undefined && !(await federationOk("kubeconfig")).includes(authority));
+  });
+
+  await t.step("nor does `status` name it, or `leave` suggest deleting it", async () => {
+    assert.deepEqual((await statusOf(test)).members.map(({ cluster }) => cluster), [null, "member2"]);
+    assert.doesNotMatch(await federationOk("leave", "member1"), /deletes the cluster/);
+  });
+
+  await t.step("`down` does not say that a member stays which `up` made and which was joined again", async () => {
+    assert.match(await federationOk("leave", "member2"), /and so does federation down/);
+    await federationOk("join", "again", "--kubeconfig", kubeconfigOf("member2"));
+    assert.doesNotMatch(await federationOk("down"), /stays/);
+    assert.deepEqual(await clusterNames(test), ["member1"]);
+  });
+});
+
 Deno.test(skipIf(upstreamMissing(), "federation: kube-apiserver joins, gets objects, and leaves"), async () => {
   await using upstream = await startUpstream();
   await using test = await TestHome.make(simulated);
