@@ -65,6 +65,7 @@ export async function provisionJoined(
     requireClockWithin(workerSkewMs, discovered);
     throw error;
   });
+  requireFixedAddress(server, shared);
   const keys = certificateKey === undefined ? null : await fetchKeys(guest, token, certificateKey);
   // A cluster of an earlier version does not let the token read it.
   let published = await rosterAt(server, guest).catch((error) =>
@@ -139,7 +140,7 @@ async function registerNode(
     return workerNumberOf(podCidr);
   } catch (error) {
     // Else the next try would find its own name taken.
-    await announceLeaving(client, node).catch(() => {});
+    await announceLeaving(client, { name: node, address }).catch(() => {});
     throw error;
   }
 }
@@ -152,6 +153,14 @@ function apiPortLike(server: string, address: string): number {
 function freePortOf(server: string, address: string): number | null {
   const port = Number(server.split(":")[1]);
   return isFree(address, port) && isFree("127.0.0.1", port) ? port : null;
+}
+
+/** Routes to the first machine's pods would follow the virtual IP, and a roster counts only from a machine that it lists. */
+function requireFixedAddress(server: string, { virtualIp }: SharedSpec): void {
+  if (server.split(":")[0] !== virtualIp) return;
+  throw usageError(`${virtualIp} is the cluster's virtual IP, and a machine joins at another machine's own address`, {
+    hint: "deno task cluster token create, on a control-plane machine, prints the whole command",
+  });
 }
 
 /** Any control-plane machine may come to hold the virtual IP. */

@@ -72,7 +72,12 @@ export async function awaitRange(
   });
 }
 
-/** Whoever keeps the cluster's machines deletes the Node then. */
-export async function announceLeaving(client: RestClient, name: string): Promise<void> {
+/** Whoever keeps the cluster's machines deletes the Node then, unless a machine at another address has taken it over. */
+export async function announceLeaving(
+  client: RestClient,
+  { name, address }: { readonly name: string; readonly address: string | undefined },
+): Promise<void> {
+  const holder = (await client.get<NodeObject>(nodes, name)).metadata?.annotations?.[machineAnnotation];
+  if (address !== undefined && holder !== address) return;
   await client.patch(nodes, { name }, "merge", { metadata: { annotations: { [leavingAnnotation]: "true" } } });
 }

@@ -105,10 +105,10 @@ export async function deregisterMachine(control: MachineControl): Promise<string
 
 async function deregisterWorker(spec: ClusterSpec, control: MachineControl): Promise<string | null> {
   if (spec.joined === undefined) return null;
-  const { node, server } = spec.joined;
+  const { node, server, address } = spec.joined;
   try {
     using client = clientOf(spec, serversOf(spec), control);
-    await announceLeaving(client, node);
+    await announceLeaving(client, { name: node, address });
     return null;
   } catch {
     return `The cluster at ${server} could not be notified. On its machine, run: kubectl delete node ${node}`;

@@ -6,6 +6,7 @@ import { silentLog, testRandom } from "../../client/testing.ts";
 import { requestCertificate } from "../../cluster/machines/certificates.ts";
 import { startMachineController } from "../../cluster/machines/controller.ts";
 import { announceLeaving, awaitRange, makeNode, requireFreeName } from "../../cluster/machines/node.ts";
+import { leavingAnnotation } from "../../cluster/machines/spec.ts";
 import { renewByRequest } from "../../cluster/machines/renewal.ts";
 import { tokenSecret } from "../../cluster/machines/token.ts";
 import { clusterInfoPath, joinObjects } from "../../cluster/machines/join_objects.ts";
@@ -145,7 +146,10 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
     const ready = [{ type: "Ready", status: "True" }];
     await admin.patch(nodes, { name: "far", subresource: "status" }, "merge", { status: { conditions: ready } });
     await assert.rejects(requireFreeName(guest, "far"), /has a node named "far" already/);
-    await announceLeaving(far, "far");
+    // The machine that had the name before does not take its successor's Node along.
+    await announceLeaving(far, { name: "far", address: "192.168.1.9" });
+    assert.equal((await admin.get(nodes, "far")).metadata?.annotations?.[leavingAnnotation], undefined);
+    await announceLeaving(far, { name: "far", address: "192.168.1.2" });
     await during(server, () => gone(admin, time));
   } finally {
     await keeper.stop();

@@ -189,6 +189,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         return all.filter((_, i) => shown[i]?.includes(`${address}/`));
       };
       await answers();
+      await assert.rejects(b.join((await a.invite()).with(1, `${address}:7443`)), /is the cluster's virtual IP/);
       const command = await a.invite("--control-plane");
       await shell(`${b.enter} sh -ec 'ip address flush cable; ip address add ${b.address}/29 dev cable'`);
       await assert.rejects(b.join(command), /cannot hold the cluster's virtual IP/);
