@@ -29,14 +29,14 @@ export interface Destination {
 export async function adaptSpec(saved: ClusterSpec, destination: Destination): Promise<ClusterSpec> {
   const { name, present } = destination;
   const listen = listenAddressFor(saved, destination);
+  const isolated = omitUndefined({ ...saved, ...await isolationFor(saved) });
   const spec = omitUndefined({
-    ...saved,
-    ...await isolationFor(saved),
+    ...isolated,
     name,
     // A member of the former store, should one still run somewhere, is refused.
     storeId: crypto.randomUUID(),
     listen,
-    virtualIp: await virtualIpFor(saved, listen, destination),
+    virtualIp: await virtualIpFor(isolated, listen, destination),
     // The context's name follows from it, and `kind delete cluster` must not come to own another's cluster.
     kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
     // A copy of a hub must not manage the original's members.
@@ -69,12 +69,15 @@ function listenAddressFor(saved: ClusterSpec, { listen, present, tell }: Destina
 
 /** A copy of a cluster must not take the address from the original. */
 async function virtualIpFor(
-  { virtualIp, port }: ClusterSpec,
+  spec: ClusterSpec,
   listen: string | undefined,
   { present, tell }: Destination,
 ) {
+  const { virtualIp, port } = spec;
   if (virtualIp === undefined || listen === undefined) return undefined;
-  const reason = present?.virtualIp === virtualIp
+  const reason = isRootless(spec)
+    ? "only root can hold it"
+    : present?.virtualIp === virtualIp
     ? whyNotHoldable(virtualIp, listen)
     : await whyNotFree(virtualIp, listen, port);
   if (reason === null) return virtualIp;
