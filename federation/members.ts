@@ -103,7 +103,11 @@ export function startMembers(hub: RestClient, scope: Scope, deps: FederationDeps
  * that returns at once, where old ones would first wait out their back-off.
  */
 export function whileReady(
-  { members, scope, deps }: { readonly members: Members; readonly scope: Scope; readonly deps: FederationDeps },
+  { members, scope, deps }: {
+    readonly members: Pick<Members, "subscribe">;
+    readonly scope: Scope;
+    readonly deps: FederationDeps;
+  },
   start: (member: Member, scope: Scope) => void,
 ): void {
   const running = new Map<Member, Scope>();

@@ -25,8 +25,6 @@ export class MemberServices {
   #state: Source["state"];
   /** The last one that was complete. */
   #cache: MemberCache | null = null;
-  /** Ends the informers. Null while the member is not ready. */
-  #connection: AbortController | null = null;
 
   constructor(member: Member, set: ClusterSet, deps: FederationDeps) {
     this.#member = member;
@@ -35,8 +33,6 @@ export class MemberServices {
     this.#scope = new Scope(deps);
     this.#state = member.isReady ? "starting" : "silent";
     this.#queue = startQueue(member.name, (key) => this.#reconcile(key), this.#scope, deps.log);
-    member.subscribeReadiness(() => this.#followReadiness());
-    this.#followReadiness();
   }
 
   get cache(): MemberCache | null {
@@ -53,21 +49,13 @@ export class MemberServices {
   }
 
   stop(): Promise<void> {
-    this.#connection?.abort();
     return this.#scope.stop();
   }
 
-  #followReadiness(): void {
-    if (this.#scope.signal.aborted || this.#member.isReady === (this.#connection !== null)) return;
-    this.#connection?.abort();
-    this.#connection = this.#member.isReady ? new AbortController() : null;
-    if (this.#connection === null) this.#setState("silent");
-    else void this.#connect(this.#connection.signal);
-  }
-
-  /** With new informers each time, because the old ones would show a dead member's endpoints until their back-off ends. */
-  async #connect(signal: AbortSignal): Promise<void> {
+  /** Follows the member until `signal` aborts. Old informers would show a dead member's endpoints until their back-off ends. */
+  async connect(signal: AbortSignal): Promise<void> {
     const { name, rest } = this.#member;
+    signal.addEventListener("abort", () => this.#setState("silent"));
     const resources = await installDefinitions(rest, name, signal, this.#deps);
     if (resources === null) return;
     const cache = new MemberCache(rest, resources, this.#deps);
@@ -88,7 +76,7 @@ export class MemberServices {
   }
 
   #setState(state: Source["state"]): void {
-    if (state === this.#state) return;
+    if (state === this.#state || this.#scope.signal.aborted) return;
     this.#state = state;
     this.#set.stateChanged();
   }

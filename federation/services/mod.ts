@@ -1,7 +1,7 @@
 /** Services across clusters: the Multi-Cluster Services API in the members, and the load balancers of the hub. */
 import type { RestClient } from "../../client/mod.ts";
 import type { FederationDeps, Scope } from "../context.ts";
-import type { Members } from "../members.ts";
+import { type Members, whileReady } from "../members.ts";
 import { startHubServices } from "./hub_services.ts";
 import { type ClusterSet, MemberServices } from "./member_services.ts";
 
@@ -44,4 +44,6 @@ export function startMultiClusterServices({ hub, members, scope }: ServicesConte
     },
   });
   scope.signal.addEventListener("abort", () => byName.forEach((member) => void member.stop()));
+  // After the listeners above, so that neither a member that leaves nor the hub's stop is taken for silence.
+  whileReady({ members, scope, deps }, ({ name }, { signal }) => void byName.get(name)?.connect(signal));
 }
