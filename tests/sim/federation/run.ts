@@ -191,6 +191,7 @@ class Faults {
 /** The members' stores have never deleted a propagated object, and have never changed the replicas that may not move. */
 async function checkMember(name: string, member: SimCluster): Promise<void> {
   const watched = /^\/registry\/(?:deployments|statefulsets|configmaps)\/default\/(\w+)$/;
+  let checked = 0;
   for (const { type, kv } of await historyOf(member)) {
     const object = watched.exec(fromUtf8(kv.key))?.[1];
     if (object === undefined) continue;
@@ -198,7 +199,9 @@ async function checkMember(name: string, member: SimCluster): Promise<void> {
     if (object !== "plain" && object !== "db") continue;
     const { spec }: StatefulSet = JSON.parse(fromUtf8(kv.value));
     if (spec?.replicas !== 1) throw new Error(`${object} had ${spec?.replicas} replicas in ${name}`);
+    checked++;
   }
+  if (checked === 0) throw new Error(`the history of ${name} has no write of plain or db`);
 }
 
 /** @throws ClusterFailure */
