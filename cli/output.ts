@@ -1,4 +1,5 @@
 import { alignColumns } from "../base/text_table.ts";
+import { writeAll } from "../cluster/host/files.ts";
 import { ownCommand, withOwnCommand } from "./own_name.ts";
 import { printable } from "./printable.ts";
 
@@ -14,11 +15,10 @@ const command = ownCommand();
 /** Set by `kind --quiet`, for the commands that it starts too: nothing is written to stderr. */
 export const quietVariable = "SAUROPOD_QUIET";
 
-function writeAll(stream: { writeSync(bytes: Uint8Array): number }, text: string): void {
+function writeText(stream: { writeSync(bytes: Uint8Array): number }, text: string): void {
   if (stream === Deno.stderr && Deno.env.get(quietVariable) === "1") return;
-  let bytes = encoder.encode(text);
   try {
-    while (bytes.length > 0) bytes = bytes.subarray(stream.writeSync(bytes));
+    writeAll(stream, encoder.encode(text));
   } catch (error) {
     // `cluster status | head` closes the pipe early: not worth a word.
     if (!(error instanceof Deno.errors.BrokenPipe)) throw error;
@@ -31,17 +31,17 @@ function safe(text: string): string {
 
 /** A value that may hold line feeds, and must not forge a line, goes through `printable` first; `table` does that. */
 export function print(text: string): void {
-  writeAll(Deno.stdout, safe(text) + "\n");
+  writeText(Deno.stdout, safe(text) + "\n");
 }
 
 export function progress(text: string): void {
-  writeAll(Deno.stderr, safe(text) + "\n");
+  writeText(Deno.stderr, safe(text) + "\n");
 }
 
 /** Home, draw over what is there, clear the rest: no flicker. */
 export function redraw(lines: readonly string[]): void {
   const text = safe(lines.join("\n"));
-  writeAll(
+  writeText(
     Deno.stdout,
     (Deno.stdout.isTerminal() ? `\x1b[H${text.replaceAll("\n", "\x1b[K\n")}\x1b[K\x1b[J` : text) + "\n",
   );
@@ -51,7 +51,7 @@ export function redraw(lines: readonly string[]): void {
 export function progressLine(): { show(text: string): void; clear(): void } {
   const isSeen = Deno.stderr.isTerminal();
   let [shownAtMs, isShown] = [0, false];
-  const write = (text: string) => writeAll(Deno.stderr, `\r\x1b[K${printable(text)}`);
+  const write = (text: string) => writeText(Deno.stderr, `\r\x1b[K${printable(text)}`);
   return {
     show(text) {
       if (!isSeen || performance.now() - shownAtMs < 100) return;
@@ -63,7 +63,7 @@ export function progressLine(): { show(text: string): void; clear(): void } {
 }
 
 /** Passes another program's output to stderr as it comes: without its colours and cursor movements, and else escaped. */
-export function programOutput(write = (text: string) => writeAll(Deno.stderr, text)): (bytes: Uint8Array) => void {
+export function programOutput(write = (text: string) => writeText(Deno.stderr, text)): (bytes: Uint8Array) => void {
   const decoder = new TextDecoder();
   return (bytes) => {
     // deno-lint-ignore no-control-regex -- a control sequence of ECMA-48
@@ -82,11 +82,11 @@ function paint(code: number, text: string): string {
 }
 
 export function ok(text: string): void {
-  writeAll(Deno.stderr, ` ${paint(32, "✔")} ${safe(text)}\n`);
+  writeText(Deno.stderr, ` ${paint(32, "✔")} ${safe(text)}\n`);
 }
 
 export function bad(text: string): void {
-  writeAll(Deno.stderr, ` ${paint(31, "✖")} ${safe(text)}\n`);
+  writeText(Deno.stderr, ` ${paint(31, "✖")} ${safe(text)}\n`);
 }
 
 export function note(text: string): void {

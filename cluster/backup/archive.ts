@@ -13,6 +13,7 @@ import {
   type TarSink,
 } from "../../containers/mod.ts";
 import { type CliError, failedError } from "../errors.ts";
+import { writeAll } from "../host/files.ts";
 import { fieldsOf } from "../json.ts";
 import { ownMachine } from "../model/roster.ts";
 import type { ClusterSpec } from "../model/spec.ts";
@@ -23,10 +24,6 @@ import { EntryChecker } from "./unpack.ts";
 export const chunkBytes = 1024 * 1024;
 /** The digest's header and block, and the end of the archive. */
 const trailerBytes = 2 * blockBytes + tarEnd.length;
-
-export function writeAll(file: Deno.FsFile, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length;) at += file.writeSync(bytes.subarray(at));
-}
 
 /** The bytes from `start` up to `end`. Each chunk is overwritten by the next. */
 export function* chunksOf(path: string, start = 0, end = Infinity): Generator<Uint8Array> {

@@ -3,11 +3,12 @@ import { errorMessage } from "../../base/errors.ts";
 import { loadArchives } from "../../platform/deno/mod.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { failedError } from "../errors.ts";
+import { writeAll } from "../host/files.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { denoRun, ownProgram } from "../program.ts";
 import { findIdMappings } from "../rootless/ids.ts";
 import { inUserNamespace } from "../rootless/namespaces.ts";
-import { readArchive, writeAll } from "./archive.ts";
+import { readArchive } from "./archive.ts";
 import { fingerprint, pack } from "./pack.ts";
 import { TreeWriter } from "./unpack.ts";
 

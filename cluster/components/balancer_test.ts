@@ -2,16 +2,10 @@ import assert from "node:assert/strict";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import type { HttpListener, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { restPeriods, startBalancer } from "./balancer.ts";
+import { pickPort } from "../network/slices.ts";
 import { createAuthority } from "../pki/authority.ts";
 
 const timers = { healthPeriodMs: 10, healthTimeoutMs: 500 };
-
-async function freePort(): Promise<number> {
-  const listen = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  const { port } = listen.addr as Deno.NetAddr; // a TCP listener's address
-  await Promise.resolve(listen.close());
-  return port;
-}
 
 /** A backend whose /readyz does what `health` says and whose /watch sends a line whenever `say` is called. */
 async function watchedBackend(platform: Platform, tls: TlsIdentity) {
@@ -35,7 +29,7 @@ Deno.test("startBalancer() leaves the watches of an apiserver that is slow or no
   const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
   const watched = await watchedBackend(platform, { ...server, ca: authority.cert });
   const other = await watchedBackend(platform, { ...server, ca: authority.cert });
-  const port = await freePort();
+  const port = pickPort();
   // Clock and timers of the balancer alone; the network is real.
   const time = { now: 0 };
   const changes: string[] = [];
@@ -108,7 +102,7 @@ Deno.test("startBalancer() passes TLS through, spreads connections, and survives
     });
   const backends = [await serve("a"), await serve("b")];
   const port = (url: string) => Number(new URL(url).port);
-  const balancerPort = await freePort();
+  const balancerPort = pickPort();
   const balancer = startBalancer({
     listen: [`tcp:127.0.0.1:${balancerPort}`],
     backends: backends.map(({ url }) => ({ url, address: `tcp:127.0.0.1:${port(url)}` })),
@@ -153,7 +147,7 @@ Deno.test("startBalancer() takes a client to the next backend when the first han
     return { listener, address: listener.address, url: serving.listener.url };
   };
   const gone = [await leaving(false), await leaving(true)];
-  const port = await freePort();
+  const port = pickPort();
   const balancer = startBalancer({
     listen: [`tcp:127.0.0.1:${port}`],
     backends: [...gone, { address: serving.address, url: serving.listener.url }],
@@ -187,7 +181,7 @@ Deno.test("startBalancer() probes seldom without clients, and sends the next to 
   const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
   const hanging = await watchedBackend(platform, { ...server, ca: authority.cert });
   const serving = await watchedBackend(platform, { ...server, ca: authority.cert });
-  const port = await freePort();
+  const port = pickPort();
   const time = { now: 0 };
   const allResting = Promise.withResolvers<void>();
   let rests = 0;

@@ -1,19 +1,15 @@
 import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { pollUntil } from "../../platform/async/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { pickPort } from "../network/slices.ts";
 import { createAuthority } from "../pki/authority.ts";
 
 const platform = createDenoPlatform({ component: "envtest", logLevel: "error" });
 
-function freePort(): number {
-  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  return listener.addr.port;
-}
-
 /** Starts an `etcd` and a `kube-apiserver`, real ones or stand-ins, with the files and flags that envtest gives them. */
 export class EnvtestDriver implements AsyncDisposable {
-  readonly url = `https://127.0.0.1:${freePort()}`;
-  readonly #etcdUrl = `http://127.0.0.1:${freePort()}`;
+  readonly url = `https://127.0.0.1:${pickPort()}`;
+  readonly #etcdUrl = `http://127.0.0.1:${pickPort()}`;
   readonly #directory = Deno.makeTempDirSync({ prefix: "envtest-driver-" });
   readonly #stack = new AsyncDisposableStack();
   #serverCa = "";
@@ -43,7 +39,7 @@ export class EnvtestDriver implements AsyncDisposable {
       `--data-dir=${this.#directory}/etcd`,
       `--listen-client-urls=${this.#etcdUrl}`,
       `--advertise-client-urls=${this.#etcdUrl}`,
-      `--listen-peer-urls=http://127.0.0.1:${freePort()}`,
+      `--listen-peer-urls=http://127.0.0.1:${pickPort()}`,
     ]);
   }
 

@@ -30,3 +30,8 @@ export async function entriesOf(directory: string): Promise<string[] | null> {
     throw error;
   }
 }
+
+/** One write may take fewer bytes than it is given. */
+export function writeAll(file: Pick<Deno.FsFile, "writeSync">, bytes: Uint8Array): void {
+  for (let at = 0; at < bytes.length;) at += file.writeSync(bytes.subarray(at));
+}

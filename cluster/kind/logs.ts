@@ -2,10 +2,9 @@
 import { textOfTar } from "../../containers/mod.ts";
 import { loadArchives } from "../../platform/deno/mod.ts";
 import { DiskError } from "../../platform/mod.ts";
-import { writeAll } from "../backup/archive.ts";
 import { contentOf, walk } from "../backup/pack.ts";
 import { dataDirectory, layout } from "../home.ts";
-import { exists } from "../host/files.ts";
+import { exists, writeAll } from "../host/files.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { workersOf } from "../model/topology.ts";
 

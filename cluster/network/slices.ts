@@ -166,7 +166,7 @@ export function reserveSlice(slice: number): SliceClaim | null {
 }
 
 /** A port on 127.0.0.1 that is free now; or `wanted`, or the reason why not. */
-export function pickPort(wanted: number | undefined): number {
+export function pickPort(wanted?: number): number {
   try {
     const listener = Deno.listen({ hostname: "127.0.0.1", port: wanted ?? 0 });
     const port = (listener.addr as Deno.NetAddr).port; // a TCP listener's address is a NetAddr

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { pickPort } from "../../cluster/network/slices.ts";
 import { TestHome } from "./harness.ts";
 
 /** Issue and README: at most 400 MB for a cluster of one process, the supervisor counted. */
@@ -30,14 +31,9 @@ manifests: ["${Deno.cwd()}/examples/hello.yaml", service.yaml]`,
   return file;
 }
 
-function freePort(): number {
-  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  return (listener.addr as Deno.NetAddr).port; // a TCP listener's address
-}
-
 Deno.test("up -f with allInOne runs a Deployment in one process of modest size, which comes back with all objects when killed", async () => {
   await using test = await TestHome.make();
-  const port = freePort();
+  const port = pickPort();
   const file = await writeConfiguration(test.home, port);
   const up = await test.cluster(["up", "-f", file], { timeoutMs: 90_000 });
   assert.equal(up.code, 0, up.stderr);
