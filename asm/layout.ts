@@ -21,12 +21,13 @@ export const nodeColumns = {
   freeMemory: 12,
   freeEphemeral: 13,
   freePods: 14,
-  spareCpu: 15,
-  spareMemory: 16,
-  unitCpu: 17,
-  unitMemory: 18,
+  fitCpu: 15,
+  fitMemory: 16,
+  balanceCpu: 17,
+  balanceMemory: 18,
+  unsure: 19,
 } as const;
-export const nodeColumnCount = 19;
+export const nodeColumnCount = 20;
 
 export const slotColumns = { code: 0, taints: 1, affinity: 2 } as const;
 export const slotColumnCount = 3;

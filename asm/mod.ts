@@ -7,7 +7,7 @@ export * from "./layout.ts";
 /** The functions of asm/assembly/score.ts; all addresses in bytes. */
 interface ScoreExports {
   readonly memory: WebAssembly.Memory;
-  derive(base: number, capacity: number): void;
+  derive(base: number, capacity: number, index: number): void;
   filter(
     base: number,
     capacity: number,
@@ -39,6 +39,7 @@ interface ScoreExports {
     affinityWeight: number,
   ): void;
   pick(scores: number, count: number, best: number, tie: number): number;
+  firstAbove(scores: number, count: number, from: number, bar: number): number;
 }
 
 /** What a pod asks for: millicores, bytes. `nonZero*` with the defaults for containers that ask for nothing. */
@@ -85,6 +86,8 @@ export interface ScoreEngine {
   score(count: number, slot: number, request: ScoreRequest, weights: ScoreWeights, from?: number): void;
   /** Index of the `tie`-th node with the best score. */
   pick(count: number, best: number, tie: number, from?: number): number;
+  /** Index of the first node from `from` on whose score is above `bar`; `count` or more when there is none. */
+  firstAbove(count: number, from: number, bar: number): number;
 }
 
 /** Byte offsets of one engine's arrays in its memory. */
@@ -143,7 +146,7 @@ export function createScoreEngine(capacity: number, slots: number): ScoreEngine 
     reasons: ints(at.reasons),
     scores: ints(at.scores),
     result: ints(at.result, resultWordCount),
-    derive: (index) => wasm.derive(at.base + index * 8, rounded),
+    derive: (index) => wasm.derive(at.base, rounded, index),
     filter(count, slot, useExtra, request, from = 0) {
       wasm.filter(
         at.base + from * 8,
@@ -182,5 +185,6 @@ export function createScoreEngine(capacity: number, slots: number): ScoreEngine 
       const found = wasm.pick(at.scores + from * 4, count - from, best, tie);
       return found < 0 ? found : from + found;
     },
+    firstAbove: (count, from, bar) => wasm.firstAbove(at.scores, count, from, bar),
   };
 }

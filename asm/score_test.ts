@@ -64,8 +64,8 @@ Deno.test("createScoreEngine() scores as int64 does, one unit either side of eve
   const nothing = { ...request, cpu: 0, nonZeroCpu: 0 };
   for (let round = 0; round < 2_000; round++) {
     const expected = Array.from({ length: count }, (_, i) => {
-      // Up to twice the largest capacity that is scored by a multiplication.
-      const capacity = Math.ceil(random.next() * 2 ** (1 + random.int(44)));
+      // Up to four times the largest capacity that is scored in float64.
+      const capacity = Math.ceil(random.next() * 2 ** (1 + random.int(48)));
       const free = Math.min(capacity, Math.max(0, Math.round(capacity * random.int(101) / 100) + random.int(3) - 1));
       [allocatable[i], used[i]] = [capacity, capacity - free];
       engine.derive(i);

@@ -13,15 +13,18 @@ export const USED_PODS: usize = 7;
 export const NONZERO_CPU: usize = 8;
 export const NONZERO_MEMORY: usize = 9;
 export const BALANCE: usize = 10;
-// Written by `derive`: allocatable minus used, allocatable minus non-zero, and the score of one unit that is free.
+// Written by `derive`: allocatable minus used.
 export const FREE_CPU: usize = 11;
 export const FREE_MEMORY: usize = 12;
 export const FREE_EPHEMERAL: usize = 13;
 export const FREE_PODS: usize = 14;
-export const SPARE_CPU: usize = 15;
-export const SPARE_MEMORY: usize = 16;
-export const UNIT_CPU: usize = 17;
-export const UNIT_MEMORY: usize = 18;
+// Written by `derive` too, as two vectors of 32-bit lanes for each group of four nodes.
+export const FIT_CPU: usize = 15;
+export const FIT_MEMORY: usize = 16;
+export const BALANCE_CPU: usize = 17;
+export const BALANCE_MEMORY: usize = 18;
+// Scratch space of `score`.
+export const UNSURE: usize = 19;
 
 // A slot (the answers of the static plugins for one pod signature) is three int32 columns.
 export const SLOT_CODE: usize = 0;

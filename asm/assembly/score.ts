@@ -1,18 +1,23 @@
 // deno-fmt-ignore-file: the formatter drops the decorators that AssemblyScript needs.
 // @ts-nocheck: AssemblyScript, compiled by asm/build.ts; its types (usize, v128, ...) are not TypeScript's.
 // Filter and score over columns, four nodes at a time. Every amount is a float64 that holds an integer below 2^53, so sums,
-// differences and comparisons are exact, and the scores are those of kube-scheduler, bit for bit. The loops avoid the
-// instructions that V8 expands into many on x64: f64x2.min and max, saturating conversions, and bitselect.
+// differences and comparisons are exact. Scores are estimated in float32, and computed again in float64 or int64 wherever the
+// estimate's error could change them, so they are those of kube-scheduler, bit for bit. The loops avoid the instructions
+// that V8 expands into many on x64: floating-point min and max, saturating conversions, and bitselect.
 import {
   ALLOC_CPU,
   ALLOC_EPHEMERAL,
   ALLOC_MEMORY,
   ALLOC_PODS,
   BALANCE,
+  BALANCE_CPU,
+  BALANCE_MEMORY,
   BIT_CPU,
   BIT_EPHEMERAL,
   BIT_MEMORY,
   BIT_PODS,
+  FIT_CPU,
+  FIT_MEMORY,
   FREE_CPU,
   FREE_EPHEMERAL,
   FREE_MEMORY,
@@ -27,23 +32,24 @@ import {
   SLOT_AFFINITY,
   SLOT_CODE,
   SLOT_TAINTS,
-  SPARE_CPU,
-  SPARE_MEMORY,
-  UNIT_CPU,
-  UNIT_MEMORY,
+  UNSURE,
   USED_CPU,
   USED_EPHEMERAL,
   USED_MEMORY,
   USED_PODS,
 } from "./layout.ts";
 
-// floor(spare * 100 / capacity) is computed as floor(spare * unit), where unit is 100 / capacity made slightly too large.
-// After three roundings the product still is not below the quotient, and exceeds it by less than 100 * 2^-50. A quotient that
-// is no integer lies at least 1 / capacity below the next one, so the floors agree for capacities up to 2^43 (8 TiB).
-const UNIT_EXCESS: f64 = 1.0 + 1.0 / 2251799813685248.0; // 2^-51
-const MAX_UNIT_CAPACITY: f64 = 8796093022208.0;
-/** Far more than the rounding errors of a percentage, which are below 10^-12. */
-const ROUNDING_MARGIN: f64 = 1e-9;
+// A float32 from 256 to 512 is a fixed-point number with 15 bits of fraction, and one from 512 to 1,024 has 14. With these
+// offsets, the bits of half a percentage (for the fit) and of a quarter (for the balance) are a 16.16 fixed-point number.
+const FIT_OFFSET: f64 = 256;
+const BALANCE_OFFSET: f64 = 512;
+// In units of the last of those bits, a percentage is off by 0.5 when stored, 0.5 when subtracted from, and by three relative
+// errors of 2^-24 in the pod's share: 1.6 in all for the fit, and 2 * 1.3 for the balance. Estimates are raised by this margin,
+// so one whose fraction is at least twice the margin has the right whole part.
+const MARGIN: i32 = 3;
+// Up to these capacities, spare * 100 is exact, and a quotient that is no integer is not rounded to one.
+const MAX_FLOAT32_CAPACITY: f64 = 262143; // 2^18 - 1
+const MAX_FLOAT64_CAPACITY: f64 = 70368744177664; // 2^46
 /** 2^52. Adding it to a small whole number leaves that number in the low 32 bits. */
 const INTEGER_BIAS: f64 = 4503599627370496.0;
 
@@ -58,8 +64,16 @@ function entry(base: usize, capacity: usize, index: usize): f64 {
   return load<f64>(column(base, capacity, index));
 }
 
-/** Computes what the loops need of one node from its other columns. @param base the address of its entry in the first one */
-export function derive(base: usize, capacity: usize): void {
+// Writes one node's lane of both vectors that its group has in a column.
+@inline
+function storeLanes<T>(lane: usize, capacity: usize, index: usize, first: f64, second: T): void {
+  store<f32>(column(lane, capacity, index), <f32> first);
+  store<T>(column(lane, capacity, index), second, 16);
+}
+
+/** Computes what the loops need of one node from its other columns. */
+export function derive(columns: usize, capacity: usize, index: usize): void {
+  const base = columns + index * 8;
   const cpu = entry(base, capacity, ALLOC_CPU);
   const memory = entry(base, capacity, ALLOC_MEMORY);
   store<f64>(column(base, capacity, FREE_CPU), cpu - entry(base, capacity, USED_CPU));
@@ -69,12 +83,22 @@ export function derive(base: usize, capacity: usize): void {
     entry(base, capacity, ALLOC_EPHEMERAL) - entry(base, capacity, USED_EPHEMERAL),
   );
   store<f64>(column(base, capacity, FREE_PODS), entry(base, capacity, ALLOC_PODS) - entry(base, capacity, USED_PODS));
-  store<f64>(column(base, capacity, SPARE_CPU), cpu - entry(base, capacity, NONZERO_CPU));
-  store<f64>(column(base, capacity, SPARE_MEMORY), memory - entry(base, capacity, NONZERO_MEMORY));
-  // A unit of 0 marks a node that lacks one of the two, or has too much of it: it is scored by itself.
-  const isRegular = min(cpu, memory) > 0 && max(cpu, memory) <= MAX_UNIT_CAPACITY;
-  store<f64>(column(base, capacity, UNIT_CPU), isRegular ? 100 / cpu * UNIT_EXCESS : 0);
-  store<f64>(column(base, capacity, UNIT_MEMORY), isRegular ? 100 / memory * UNIT_EXCESS : 0);
+  const lane = base - (index & 3) * 4;
+  if (min(cpu, memory) <= 0 || cpu > MAX_FLOAT32_CAPACITY) {
+    // These give every pod an estimate without a fraction, which is never trusted.
+    storeLanes<f32>(lane, capacity, FIT_CPU, 0, 1);
+    storeLanes<f32>(lane, capacity, FIT_MEMORY, FIT_OFFSET + 2, 0);
+    return;
+  }
+  const spareMemory = (memory - entry(base, capacity, NONZERO_MEMORY)) * 100 / memory;
+  const freeCpu = entry(base, capacity, FREE_CPU) * 100 / cpu;
+  const freeMemory = entry(base, capacity, FREE_MEMORY) * 100 / memory;
+  // The score is 50 + (50 + after - before) / 2, and `after` is 100 minus half the distance of the two percentages.
+  const evenScore = ((250 - <i32> entry(base, capacity, BALANCE)) << 15) + MARGIN;
+  storeLanes<f32>(lane, capacity, FIT_CPU, (cpu - entry(base, capacity, NONZERO_CPU)) * 100, <f32> cpu);
+  storeLanes<f32>(lane, capacity, FIT_MEMORY, FIT_OFFSET + spareMemory + <f64> MARGIN / 32768, <f32> (100 / memory));
+  storeLanes<f32>(lane, capacity, BALANCE_CPU, BALANCE_OFFSET + freeCpu, <f32> (100 / cpu));
+  storeLanes<i32>(lane, capacity, BALANCE_MEMORY, BALANCE_OFFSET + freeMemory, evenScore);
 }
 
 // The low halves of the int64 lanes of two vectors, as one vector of four nodes.
@@ -188,28 +212,44 @@ function balanceOfOne(base: usize, capacity: usize, wantCpu: f64, wantMemory: f6
   return 50 + ((50 + <i32> ((1 - abs(difference * 0.5)) * 100) - <i32> entry(base, capacity, BALANCE)) >> 1);
 }
 
-// The percentage of two regular nodes that is left with the pod; 0 where more is requested than there is.
+// The whole percentage of a resource that two nodes have left with the pod; 0 where more is requested than there is.
 @inline
-function left2(free: usize, unit: usize, want: v128, zero: v128): v128 {
-  return f64x2.pmax(f64x2.mul(f64x2.sub(v128.load(free), want), v128.load(unit)), zero);
+function left2(allocatable: v128, requested: usize, want: v128): v128 {
+  const spare = f64x2.pmax(f64x2.sub(allocatable, f64x2.add(v128.load(requested), want)), f64x2.splat(0));
+  return f64x2.trunc(f64x2.div(f64x2.mul(spare, f64x2.splat(100)), allocatable));
 }
 
+// Twice NodeResourcesFit's score of two nodes, with INTEGER_BIAS.
 @inline
-function distance2(a: v128, b: v128): v128 {
-  return f64x2.abs(f64x2.sub(a, b));
+function doubledFit2(base: usize, capacity: usize, wantCpu: v128, wantMemory: v128): v128 {
+  const cpu = left2(v128.load(column(base, capacity, ALLOC_CPU)), column(base, capacity, NONZERO_CPU), wantCpu);
+  const memory = left2(v128.load(column(base, capacity, ALLOC_MEMORY)), column(base, capacity, NONZERO_MEMORY), wantMemory);
+  return f64x2.add(f64x2.add(cpu, memory), f64x2.splat(INTEGER_BIAS));
 }
 
-// The balance of two regular nodes with the pod, by upstream's operations in upstream's order.
+// The same of NodeResourcesBalancedAllocation, by upstream's operations in upstream's order.
 @inline
-function exactBalance2(base: usize, capacity: usize, wantCpu: v128, wantMemory: v128): v128 {
+function doubledBalance2(base: usize, capacity: usize, wantCpu: v128, wantMemory: v128): v128 {
   const one = f64x2.splat(1);
   const cpu = f64x2.add(v128.load(column(base, capacity, USED_CPU)), wantCpu);
   const memory = f64x2.add(v128.load(column(base, capacity, USED_MEMORY)), wantMemory);
-  const distance = distance2(
+  const distance = f64x2.abs(f64x2.sub(
     f64x2.pmin(f64x2.div(cpu, v128.load(column(base, capacity, ALLOC_CPU))), one),
     f64x2.pmin(f64x2.div(memory, v128.load(column(base, capacity, ALLOC_MEMORY))), one),
+  ));
+  const after = f64x2.trunc(f64x2.mul(f64x2.sub(one, f64x2.mul(distance, f64x2.splat(0.5))), f64x2.splat(100)));
+  return f64x2.add(f64x2.sub(after, v128.load(column(base, capacity, BALANCE))), f64x2.splat(INTEGER_BIAS + 150));
+}
+
+// Whether two nodes have both resources, in amounts that float64 divides exactly enough.
+@inline
+function areRegular2(base: usize, capacity: usize): v128 {
+  const cpu = v128.load(column(base, capacity, ALLOC_CPU));
+  const memory = v128.load(column(base, capacity, ALLOC_MEMORY));
+  return v128.and(
+    f64x2.gt(f64x2.pmin(cpu, memory), f64x2.splat(0)),
+    f64x2.le(f64x2.pmax(cpu, memory), f64x2.splat(MAX_FLOAT64_CAPACITY)),
   );
-  return f64x2.trunc(f64x2.mul(f64x2.sub(one, f64x2.mul(distance, f64x2.splat(0.5))), f64x2.splat(100)));
 }
 
 // floor(raw * 100 / max) of four int32.
@@ -224,77 +264,67 @@ function normalized2(raw: v128, most: v128): v128 {
   return f64x2.add(quotient, f64x2.splat(INTEGER_BIAS));
 }
 
-// Each plug-in has a loop of its own, whose values fit into the registers. They score infeasible nodes too.
-
-// Sets the scores to those of NodeResourcesFit. Returns whether a node in a whole group of four is not regular.
-function scoreFit(base: usize, capacity: usize, count: usize, scores: usize, cpu: f64, memory: f64, weight: i32): bool {
-  const spareCpu = column(base, capacity, SPARE_CPU);
-  const spareMemory = column(base, capacity, SPARE_MEMORY);
-  const unitCpu = column(base, capacity, UNIT_CPU);
-  const unitMemory = column(base, capacity, UNIT_MEMORY);
-  const wantCpu = f64x2.splat(cpu);
-  const wantMemory = f64x2.splat(memory);
-  const weights = i32x4.splat(weight);
-  const bias = f64x2.splat(INTEGER_BIAS);
-  const zero = f64x2.splat(0);
-  let leastUnit = bias;
-  for (let wide: usize = 0; wide < count << 3; wide += 32) {
-    if (wide + 32 <= count << 3) {
-      leastUnit = f64x2.pmin(leastUnit, f64x2.pmin(v128.load(unitCpu + wide), v128.load(unitCpu + wide, 16)));
-    }
-    const low = f64x2.add(
-      f64x2.trunc(left2(spareCpu + wide, unitCpu + wide, wantCpu, zero)),
-      f64x2.trunc(left2(spareMemory + wide, unitMemory + wide, wantMemory, zero)),
-    );
-    const high = f64x2.add(
-      f64x2.trunc(left2(spareCpu + wide + 16, unitCpu + wide + 16, wantCpu, zero)),
-      f64x2.trunc(left2(spareMemory + wide + 16, unitMemory + wide + 16, wantMemory, zero)),
-    );
-    const mean = i32x4.shr_s(narrow(f64x2.add(low, bias), f64x2.add(high, bias)), 1);
-    v128.store(scores + (wide >> 1), i32x4.mul(mean, weights));
-  }
-  return v128.any_true(f64x2.eq(leastUnit, zero));
+// The percentage that four nodes have left with the pod, with the offset that `free` has; at least `least`.
+@inline
+function left4(free: v128, unit: v128, want: v128, least: v128): v128 {
+  return f32x4.pmax(f32x4.sub(free, f32x4.mul(want, unit)), least);
 }
 
-// Adds the scores of NodeResourcesBalancedAllocation. The balance is 100 minus half the distance of the two percentages,
-// rounded down. Only where that half is next to a whole number does upstream's rounding matter, and only there is it repeated.
-function scoreBalance(base: usize, capacity: usize, count: usize, scores: usize, cpu: f64, memory: f64, weight: i32): void {
-  const freeCpu = column(base, capacity, FREE_CPU);
-  const freeMemory = column(base, capacity, FREE_MEMORY);
-  const unitCpu = column(base, capacity, UNIT_CPU);
-  const unitMemory = column(base, capacity, UNIT_MEMORY);
-  const balance = column(base, capacity, BALANCE);
-  const wantCpu = f64x2.splat(cpu);
-  const wantMemory = f64x2.splat(memory);
-  const weights = i32x4.splat(weight);
-  const zero = f64x2.splat(0);
-  const half = f64x2.splat(0.5);
-  const margin = f64x2.splat(ROUNDING_MARGIN);
-  // The score is 50 + (50 + after - before) / 2, which is (250 - (100 - after) - before) / 2.
-  const bias = f64x2.splat(INTEGER_BIAS + 250);
-  for (let wide: usize = 0; wide < count << 3; wide += 32) {
-    const lowGap = f64x2.mul(half, distance2(
-      left2(freeCpu + wide, unitCpu + wide, wantCpu, zero),
-      left2(freeMemory + wide, unitMemory + wide, wantMemory, zero),
-    ));
-    const highGap = f64x2.mul(half, distance2(
-      left2(freeCpu + wide + 16, unitCpu + wide + 16, wantCpu, zero),
-      left2(freeMemory + wide + 16, unitMemory + wide + 16, wantMemory, zero),
-    ));
-    let low = f64x2.ceil(f64x2.add(lowGap, margin));
-    let high = f64x2.ceil(f64x2.add(highGap, margin));
-    const lowUnsure = v128.xor(low, f64x2.ceil(f64x2.sub(lowGap, margin)));
-    if (v128.any_true(v128.or(lowUnsure, v128.xor(high, f64x2.ceil(f64x2.sub(highGap, margin)))))) {
-      low = f64x2.sub(f64x2.splat(100), exactBalance2(base + wide, capacity, wantCpu, wantMemory));
-      high = f64x2.sub(f64x2.splat(100), exactBalance2(base + wide + 16, capacity, wantCpu, wantMemory));
-    }
-    const doubled = narrow(
-      f64x2.sub(bias, f64x2.add(low, v128.load(balance + wide))),
-      f64x2.sub(bias, f64x2.add(high, v128.load(balance + wide, 16))),
+// Sets the scores to the estimates of the two resource plug-ins, and lists in UNSURE the groups of four whose estimates may be
+// wrong, by their offset in `scores`. Returns the end of that list. A list costs less than a branch that is hard to predict.
+function estimate(
+  base: usize,
+  capacity: usize,
+  count: usize,
+  scores: usize,
+  nonZeroCpu: f64,
+  nonZeroMemory: f64,
+  cpu: f64,
+  memory: f64,
+  fitWeight: i32,
+  balanceWeight: i32,
+): usize {
+  const fitCpu = column(base, capacity, FIT_CPU);
+  const fitMemory = column(base, capacity, FIT_MEMORY);
+  const balanceCpu = column(base, capacity, BALANCE_CPU);
+  const balanceMemory = column(base, capacity, BALANCE_MEMORY);
+  const fitWantCpu = f32x4.splat(<f32> (nonZeroCpu * 100));
+  const fitWantMemory = f32x4.splat(<f32> nonZeroMemory);
+  const wantCpu = f32x4.splat(<f32> cpu);
+  const wantMemory = f32x4.splat(<f32> memory);
+  const fitWeights = i32x4.splat(fitWeight);
+  const balanceWeights = i32x4.splat(balanceWeight);
+  // Anything below one percent counts as none, and a half is far from any doubt.
+  const fitLeast = f32x4.splat(<f32> (FIT_OFFSET + 0.5));
+  const balanceLeast = f32x4.splat(<f32> BALANCE_OFFSET);
+  const trusted = i32x4.splat(2 * MARGIN);
+  const zero = f32x4.splat(0);
+  let unsure = column(base, capacity, UNSURE);
+  for (let slim: usize = 0; slim < count << 2; slim += 16) {
+    const wide = slim << 1;
+    // Round amounts of cpu often leave a whole percentage, so it is divided exactly, not estimated.
+    const spareCpu = f32x4.pmax(f32x4.sub(v128.load(fitCpu + wide), fitWantCpu), zero);
+    const unitMemory = v128.load(fitMemory + wide, 16);
+    const fit = f32x4.add(
+      f32x4.trunc(f32x4.div(spareCpu, v128.load(fitCpu + wide, 16))),
+      left4(v128.load(fitMemory + wide), unitMemory, fitWantMemory, fitLeast),
     );
-    const at = scores + (wide >> 1);
-    v128.store(at, i32x4.add(v128.load(at), i32x4.mul(i32x4.shr_s(doubled, 1), weights)));
+    let total = i32x4.mul(i32x4.shr_u(i32x4.shl(fit, 9), 25), fitWeights);
+    let fraction = fit;
+    if (balanceWeight != 0) {
+      const distance = i32x4.abs(i32x4.sub(
+        left4(v128.load(balanceCpu + wide), v128.load(balanceCpu + wide, 16), wantCpu, balanceLeast),
+        left4(v128.load(balanceMemory + wide), unitMemory, wantMemory, balanceLeast),
+      ));
+      const balance = i32x4.sub(v128.load(balanceMemory + wide, 16), distance);
+      total = i32x4.add(total, i32x4.mul(i32x4.shr_s(balance, 16), balanceWeights));
+      fraction = i16x8.min_u(fraction, balance);
+    }
+    v128.store(scores + slim, total);
+    store<u32>(unsure, slim);
+    unsure += <usize> v128.any_true(i16x8.sub_sat_u(trusted, fraction)) << 2;
   }
+  return unsure;
 }
 
 // Adds `weight` times the normalized values of a slot's column.
@@ -329,14 +359,30 @@ export function score(
   taintsWeight: i32,
   affinityWeight: i32,
 ): void {
-  const hasIrregular = scoreFit(base, capacity, count, scores, nonZeroWantCpu, nonZeroWantMemory, fitWeight);
-  if (balanceWeight != 0) scoreBalance(base, capacity, count, scores, cpu, memory, balanceWeight);
-  // The last group is always looked at here, because the entries behind the last node have no unit either.
-  for (let i: usize = hasIrregular ? 0 : count & ~3; i < count; i++) {
-    const node = base + (i << 3);
-    if (entry(node, capacity, UNIT_CPU) != 0) continue;
-    const fit = fitOfOne(node, capacity, nonZeroWantCpu, nonZeroWantMemory);
-    store<i32>(scores + (i << 2), fitWeight * fit + balanceWeight * balanceOfOne(node, capacity, cpu, memory));
+  const end = estimate(base, capacity, count, scores, nonZeroWantCpu, nonZeroWantMemory, cpu, memory, fitWeight, balanceWeight);
+  for (let unsure = column(base, capacity, UNSURE); unsure < end; unsure += 4) {
+    const slim = <usize> load<u32>(unsure);
+    const group = base + (slim << 1);
+    if (i64x2.all_true(v128.and(areRegular2(group, capacity), areRegular2(group + 16, capacity)))) {
+      const fit = narrow(
+        doubledFit2(group, capacity, f64x2.splat(nonZeroWantCpu), f64x2.splat(nonZeroWantMemory)),
+        doubledFit2(group + 16, capacity, f64x2.splat(nonZeroWantCpu), f64x2.splat(nonZeroWantMemory)),
+      );
+      const balance = narrow(
+        doubledBalance2(group, capacity, f64x2.splat(cpu), f64x2.splat(memory)),
+        doubledBalance2(group + 16, capacity, f64x2.splat(cpu), f64x2.splat(memory)),
+      );
+      v128.store(scores + slim, i32x4.add(
+        i32x4.mul(i32x4.shr_s(fit, 1), i32x4.splat(fitWeight)),
+        i32x4.mul(i32x4.shr_s(balance, 1), i32x4.splat(balanceWeight)),
+      ));
+      continue;
+    }
+    for (let i: usize = 0; i < 4; i++) {
+      const fit = fitOfOne(group + i * 8, capacity, nonZeroWantCpu, nonZeroWantMemory);
+      const balance = balanceOfOne(group + i * 8, capacity, cpu, memory);
+      store<i32>(scores + slim + i * 4, fitWeight * fit + balanceWeight * balance);
+    }
   }
   const maxTaints = load<i32>(result + RESULT_MAX_TAINTS * 4);
   const maxAffinity = load<i32>(result + RESULT_MAX_AFFINITY * 4);
@@ -346,21 +392,20 @@ export function score(
 
   const untainted = i32x4.splat(100 * taintsWeight);
   const zero = i32x4.splat(0);
+  // Each lane keeps its own best score, and how often it has seen it.
   let best = i32x4.splat(-1);
+  let ties = zero;
   for (let slim: usize = 0; slim < count << 2; slim += 16) {
     // All bits set is -1.
     const total = v128.or(i32x4.add(v128.load(scores + slim), untainted), i32x4.gt_s(v128.load(reasons + slim), zero));
     v128.store(scores + slim, total);
+    ties = v128.andnot(ties, i32x4.gt_s(total, best));
     best = i32x4.max_s(best, total);
+    ties = i32x4.sub(ties, i32x4.eq(total, best));
   }
   const most = maxLane(best);
-  const wanted = i32x4.splat(most);
-  let ties = zero;
-  for (let slim: usize = 0; slim < count << 2; slim += 16) {
-    ties = i32x4.sub(ties, i32x4.eq(v128.load(scores + slim), wanted));
-  }
   store<i32>(result + RESULT_BEST * 4, most);
-  store<i32>(result + RESULT_TIES * 4, most < 0 ? 0 : sumLanes(ties));
+  store<i32>(result + RESULT_TIES * 4, most < 0 ? 0 : sumLanes(v128.and(ties, i32x4.eq(best, i32x4.splat(most)))));
 }
 
 /** The index of the `tie`-th node (from 0) whose score is `best`; -1 when there are not so many. */
@@ -378,4 +423,14 @@ export function pick(scores: usize, count: usize, best: i32, tie: i32): i32 {
     return <i32> i + ctz(mask);
   }
   return -1;
+}
+
+/** The index of the first node from `from` on whose score is above `bar`; `count` or more when there is none. */
+export function firstAbove(scores: usize, count: usize, from: usize, bar: i32): i32 {
+  const bars = i32x4.splat(bar);
+  for (let i = from; i < count; i += 4) {
+    const mask = i32x4.bitmask(i32x4.gt_s(v128.load(scores + (i << 2)), bars));
+    if (mask != 0) return <i32> i + ctz(mask);
+  }
+  return <i32> count;
 }
