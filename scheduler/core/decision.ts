@@ -1,5 +1,4 @@
 import type { Evaluation } from "./evaluation.ts";
-import type { NodeInfo } from "./node_info.ts";
 import type { FilterRunner } from "./filter_runner.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -43,10 +42,13 @@ export function bestNodes(
   const { length } = snapshot.nodes;
   // What a node must beat to be among them. Where many tie for the best score, the first few end the search.
   let bar = others > 0 ? -1 : evaluation.best;
-  for (let index = 0; index < length && bar < evaluation.best; index++) {
+  for (let index = 0; bar < evaluation.best; index++) {
+    index = evaluation.firstAbove(index, bar);
+    if (index >= length) break;
+    if (index === chosen) continue;
     const total = evaluation.score(index);
-    if (total <= bar || index === chosen) continue;
-    insert(best, { index, total }, others, (a, b) => a.total > b.total);
+    best.splice(best.findLastIndex((other) => other.total >= total) + 1, 0, { index, total });
+    if (best.length > others) best.pop();
     bar = best[others - 1]?.total ?? -1;
   }
   best.unshift({ index: chosen, total: evaluation.score(chosen) });
@@ -60,23 +62,10 @@ export function bestNodes(
   return verdicts;
 }
 
-/** Why nodes were rejected, in order of name. @param count at most so many */
+/** Why the first nodes were rejected, for a pod that fits nowhere in a sorted snapshot. @param count at most so many */
 export function rejectedNodes(filterRunner: FilterRunner, evaluation: Evaluation, count: number): NodeVerdict[] {
-  const first: NodeInfo[] = [];
-  for (const node of filterRunner.snapshot.nodes) {
-    if (evaluation.reason(node.index) !== 0) insert(first, node, count, (a, b) => a.name < b.name);
-  }
+  const first = filterRunner.snapshot.nodes.slice(0, count);
   return first.map((node) => ({ node: node.name, reasons: filterRunner.texts(evaluation.reason(node.index), node) }));
-}
-
-/** Keeps `list` sorted and at most `limit` long: a whole sort of 5,000 nodes would cost more than the decision. */
-function insert<T>(list: T[], item: T, limit: number, before: (a: T, b: T) => boolean): void {
-  const last = list[list.length - 1];
-  if (list.length >= limit && (last === undefined || !before(item, last))) return;
-  let at = list.length;
-  for (let other = list[at - 1]; at > 0 && other !== undefined && before(item, other); other = list[at - 1]) at--;
-  list.splice(at, 0, item);
-  if (list.length > limit) list.pop();
 }
 
 /** The last decisions, in a ring. */

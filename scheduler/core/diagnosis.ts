@@ -1,3 +1,4 @@
+import { must } from "../../base/assert.ts";
 import { adjust } from "./topology_counts.ts";
 import type { Evaluation } from "./evaluation.ts";
 import type { FilterRunner } from "./filter_runner.ts";
@@ -30,13 +31,20 @@ export function diagnose(filterRunner: FilterRunner, evaluation: Evaluation): Di
   }
   const counts = new Map<string, number>();
   const plugins = new Set<string>();
-  for (const [code, alike] of Map.groupBy(nodes, ({ index }) => evaluation.reason(index))) {
+  // Where a code has the same words on every node, the first node is asked for all.
+  const groups = new Map<number, { readonly isPrecise: boolean; readonly asked: NodeInfo[]; size: number }>();
+  for (let index = 0; index < nodes.length; index++) {
+    const code = evaluation.reason(index);
+    let group = groups.get(code);
+    if (group === undefined) groups.set(code, group = { isPrecise: profile.isPrecise(code, pod), asked: [], size: 0 });
+    if (group.size++ === 0 || !group.isPrecise) group.asked.push(must(nodes[index], "the nodes are dense"));
+  }
+  for (const [code, { asked, size }] of groups) {
     for (const name of code === outsideCode ? preselected.plugins : [profile.filterOf(code)?.name ?? ""]) {
       plugins.add(name);
     }
-    const asked: readonly NodeInfo[] = profile.isPrecise(code, pod) ? alike.slice(0, 1) : alike;
     for (const node of asked) {
-      for (const text of filterRunner.texts(code, node)) adjust(counts, text, alike.length / asked.length);
+      for (const text of filterRunner.texts(code, node)) adjust(counts, text, size / asked.length);
     }
   }
   return { message: noneAvailable(nodes.length, counts), plugins: [...plugins].sort() };

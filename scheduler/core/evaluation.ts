@@ -15,4 +15,8 @@ export interface Evaluation {
   reason(index: number): number;
   /** Total score; -1 when not feasible. */
   score(index: number): number;
+  /** Index of the first node from `from` on whose score is above `bar`; at least the number of nodes if there is none. */
+  firstAbove(from: number, bar: number): number;
+  /** Whether removing pods from a rejected node could help. Null: its filter must be asked, which is slower. */
+  isPreemptible(index: number): boolean | null;
 }

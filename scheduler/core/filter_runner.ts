@@ -37,11 +37,16 @@ export class FilterRunner {
     return this.#firstCode(node) || (this.#amongNominated(node, () => this.#firstCode(node)) ?? 0);
   }
 
-  /** Whether only NodeResourcesFit can object to the node, whichever pods it has, and only for what the kernel adds up. */
-  dependsOnlyOnSums(node: NodeInfo): boolean {
+  /**
+   * Whether only NodeResourcesFit can object to a node with this code, whichever pods it has, and only for what the
+   * kernel adds up.
+   */
+  dependsOnlyOnSums(code: number, node: NodeInfo): boolean {
+    // The filters before the one that rejected the node have passed it.
+    const rejecting = this.profile.filterOf(code)?.code ?? 0;
     return this.pod.request.extended.length === 0 &&
-      this.#checks().every(({ filter: { compiles }, check }) =>
-        compiles === "signature" ? check(node).length === 0 : compiles !== null
+      this.#checks().every(({ filter, check }) =>
+        filter.compiles === "signature" ? filter.code < rejecting || check(node).length === 0 : filter.compiles !== null
       ) &&
       this.snapshot.nominations.on(node.name).every(({ terms }) => terms.length === 0);
   }

@@ -122,6 +122,8 @@ export interface NodeInfo {
   staticVersion: number;
   /** Raised whenever a pod comes or goes, or is supposed to. */
   podsVersion: number;
+  /** What {@linkcode podsByImportance} has found since then. */
+  sortedPods: readonly PodInfo[] | null;
 }
 
 export function allocatableOf(node: Readonly<Node>): Resources & { pods: number } {
@@ -148,6 +150,7 @@ export function nodeInfo(node: Readonly<Node>, index: number, staticVersion: num
     pods: new Map(),
     staticVersion,
     podsVersion: 0,
+    sortedPods: null,
   };
 }
 
@@ -163,6 +166,14 @@ export function account(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
   node.nonZero.cpu += sign * request.nonZeroCpu;
   node.nonZero.memory += sign * request.nonZeroMemory;
   node.podsVersion++;
+  node.sortedPods = null;
   if (sign === 1) node.pods.set(pod.uid, pod);
   else node.pods.delete(pod.uid);
+}
+
+/** The most important first. The order is kept until a pod comes or goes: each preemption looks at hundreds of nodes. */
+export function podsByImportance(node: NodeInfo): readonly PodInfo[] {
+  return node.sortedPods ??= [...node.pods.values()].sort((a, b) =>
+    b.priority - a.priority || a.startedAt - b.startedAt || (a.key < b.key ? -1 : 1)
+  );
 }

@@ -77,7 +77,7 @@ export interface PodFilters {
   code(node: NodeInfo): number;
   texts(code: number, node: NodeInfo): readonly string[];
   isPreemptible(code: number, node: NodeInfo): boolean;
-  dependsOnlyOnSums(node: NodeInfo): boolean;
+  dependsOnlyOnSums(code: number, node: NodeInfo): boolean;
 }
 
 export interface FailedAttempt {

@@ -34,5 +34,11 @@ function evaluate(profile: Profile, snapshot: Snapshot, pod: PodInfo): Evaluatio
     pick: (tie) => winners[tie] ?? -1,
     reason: (index) => reasons[index] ?? outsideCode,
     score: (index) => scores[index] ?? -1,
+    firstAbove(from, bar) {
+      let index = from;
+      while ((scores[index] ?? Infinity) <= bar) index++;
+      return index;
+    },
+    isPreemptible: () => null,
   };
 }

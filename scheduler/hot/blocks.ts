@@ -36,17 +36,20 @@ export class Blocks {
   /** Nothing that is kept holds any more. @param isOne all nodes as one block, which is quicker where nothing will be kept */
   reset(count: number, isOne: boolean): void {
     const size = isOne ? Math.max(count, 1) : blockNodes;
-    this.#blocks = Array.from({ length: Math.ceil(count / size) }, (_, i) => ({
-      from: i * size,
-      to: Math.min(count, (i + 1) * size),
-      isFiltered: false,
-      isScored: false,
-      feasible: 0,
-      maxTaints: 0,
-      maxAffinity: 0,
-      best: -1,
-      ties: 0,
-    }));
+    this.#blocks = [];
+    for (let from = 0; from < count; from += size) {
+      this.#blocks.push({
+        from,
+        to: Math.min(count, from + size),
+        isFiltered: false,
+        isScored: false,
+        feasible: 0,
+        maxTaints: 0,
+        maxAffinity: 0,
+        best: -1,
+        ties: 0,
+      });
+    }
   }
 
   changed(index: number): void {

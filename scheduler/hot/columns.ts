@@ -1,5 +1,5 @@
 import { must } from "../../base/assert.ts";
-import { codeAbsent, createScoreEngine, nodeColumns, type ScoreEngine } from "../../asm/mod.ts";
+import { codeAbsent, createScoreEngine, nodeColumns, type ScoreEngine, type ScoreRequest } from "../../asm/mod.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
 import { type ListedFilter, outsideCode, type Profile } from "../core/profile.ts";
 import { passes, type Score } from "../core/plugin.ts";
@@ -85,6 +85,14 @@ export class Columns {
 
   #set(column: number, index: number, value: number): void {
     must(this.#engine.columns[column], "every column exists")[index] = value;
+  }
+
+  /** Whether the node's allocatable holds the request: NodeResourcesFit's `preemptible`, without reading a node's objects. */
+  isLargeEnough(index: number, { cpu, memory, ephemeral }: ScoreRequest): boolean {
+    const { columns } = this.#engine;
+    return cpu <= (columns[nodeColumns.allocCpu]?.[index] ?? 0) &&
+      memory <= (columns[nodeColumns.allocMemory]?.[index] ?? 0) &&
+      ephemeral <= (columns[nodeColumns.allocEphemeral]?.[index] ?? 0);
   }
 
   /** The slot that holds the pod's signature, evaluated anew where needed. */

@@ -1,4 +1,4 @@
-import { resultWords, type ScoreEngine } from "../../asm/mod.ts";
+import { bitPods, resultWords, type ScoreEngine } from "../../asm/mod.ts";
 import { invariant } from "../../base/assert.ts";
 import type { PodInfo } from "../core/node_info.ts";
 import { normalized } from "../core/plugin.ts";
@@ -88,6 +88,11 @@ export function hotEvaluator(
         pick: (tie) => isKernels ? blocks.pick(best, tie) : kernel.pick(count, best, tie),
         reason: (index) => reasons[index] ?? 0,
         score: (index) => scores[index] ?? -1,
+        firstAbove: (from, bar) => engine.firstAbove(count, from, bar),
+        isPreemptible: (index) =>
+          (reasons[index] ?? 0) >= bitPods && pod.request.extended.length === 0
+            ? columns.isLargeEnough(index, pod.request)
+            : null,
       };
     },
   };

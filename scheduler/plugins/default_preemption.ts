@@ -2,7 +2,7 @@ import { lenientSelector, matchesSelector } from "../../api/labels.ts";
 import { podCondition } from "../../api/pods.ts";
 import { adjust } from "../core/topology_counts.ts";
 import { noneAvailable } from "../core/diagnosis.ts";
-import type { NodeInfo, PodInfo } from "../core/node_info.ts";
+import { type NodeInfo, type PodInfo, podsByImportance } from "../core/node_info.ts";
 import {
   type FailedAttempt,
   type Plugin,
@@ -15,6 +15,8 @@ import { shortages } from "./shortages.ts";
 
 const notHelpful = "Preemption is not helpful for scheduling";
 const noVictims = "No preemption victims found for incoming pod";
+/** Sums show that a pod does not fit, but the words for it are the filters'. */
+const unexplained: readonly string[] = [];
 
 /** The search ends with so many nodes to choose from: the larger of a share of those where it might help, and a number. */
 export interface DefaultPreemptionArgs {
@@ -59,7 +61,9 @@ function whyNot({ filterRunner, evaluation }: FailedAttempt): string | null {
 function search({ filterRunner, evaluation, random }: FailedAttempt, args: DefaultPreemptionArgs): PostFilterResult {
   const { minCandidateNodesPercentage = 10, minCandidateNodesAbsolute = 100 } = args;
   const { pod, snapshot } = filterRunner;
-  const hopeful = snapshot.nodes.filter((node) => filterRunner.isPreemptible(evaluation.reason(node.index), node));
+  const hopeful = snapshot.nodes.filter((node, index) =>
+    evaluation.isPreemptible(index) ?? filterRunner.isPreemptible(evaluation.reason(index), node)
+  );
   const reasons = new Map<string, number>();
   adjust(reasons, notHelpful, snapshot.nodes.length - hopeful.length);
   let best: Candidate | null = null;
@@ -69,8 +73,11 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
     const first = random.int(hopeful.length);
     for (const node of hopeful.slice(first).concat(hopeful.slice(0, first))) {
       // Why the others will not do only matters while none does.
-      if (best !== null && isTooSmall(filterRunner, node)) continue;
-      const found = selectVictims(filterRunner, node, filterRunner.dependsOnlyOnSums(node));
+      const needsWords = best === null;
+      const bySums = filterRunner.dependsOnlyOnSums(evaluation.reason(node.index), node);
+      if (!needsWords && !bySums && isTooSmall(filterRunner, node)) continue;
+      let found = selectVictims(filterRunner, node, bySums);
+      if (needsWords && found === unexplained) found = selectVictims(filterRunner, node, false);
       if (!("victims" in found)) {
         for (const text of found) adjust(reasons, text, 1);
         continue;
@@ -139,15 +146,12 @@ class TrialBySums implements Trial {
 /** Supposes all weaker pods gone, then lets each stay that can. @returns or why that would not do */
 function selectVictims(filterRunner: PodFilters, node: NodeInfo, bySums: boolean): Candidate | readonly string[] {
   const { pod, snapshot } = filterRunner;
-  const weaker: PodInfo[] = [];
-  for (const other of node.pods.values()) if (other.priority < pod.priority) weaker.push(other);
+  const weaker = podsByImportance(node).filter(({ priority }) => priority < pod.priority);
   if (weaker.length === 0) return [noVictims];
-  weaker.sort(byImportance);
   const trial = bySums ? new TrialBySums(filterRunner, node) : trialByFilters(filterRunner, node);
   for (const other of weaker) trial.suppose(other, -1);
   if (!trial.fits()) {
-    // The words are the filters'.
-    if (bySums) return selectVictims(filterRunner, node, false);
+    if (bySums) return unexplained;
     const texts = filterRunner.texts(filterRunner.code(node), node);
     for (const other of weaker) trial.suppose(other, 1);
     return texts;
@@ -163,7 +167,8 @@ function selectVictims(filterRunner: PodFilters, node: NodeInfo, bySums: boolean
     victims.push(other);
   }
   for (const victim of victims) trial.suppose(victim, 1);
-  const [foremost] = victims.sort(byImportance);
+  if (guarded.length > 0) victims.sort((a, b) => weaker.indexOf(a) - weaker.indexOf(b));
+  const foremost = victims[0];
   if (foremost === undefined) return [noVictims];
   const broken = victims.filter((each) => guarded.includes(each)).length;
   // Shifted, so that one more victim is worse even when its priority is negative.
@@ -174,10 +179,6 @@ function selectVictims(filterRunner: PodFilters, node: NodeInfo, bySums: boolean
 function isMilder({ harm }: Candidate, than: Candidate): boolean {
   const at = harm.findIndex((value, i) => value !== than.harm[i]);
   return (harm[at] ?? 0) < (than.harm[at] ?? 0);
-}
-
-function byImportance(a: PodInfo, b: PodInfo): number {
-  return b.priority - a.priority || a.startedAt - b.startedAt || (a.key < b.key ? -1 : 1);
 }
 
 /** Those that a disruption budget could not spare if all went, in their order. */

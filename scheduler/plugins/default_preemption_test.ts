@@ -30,7 +30,7 @@ function victims(
       }, `n${i}`);
     }
   });
-  const state = () => structuredClone(snapshot.nodes.map(({ podsVersion: _, ...rest }) => rest));
+  const state = () => structuredClone(snapshot.nodes.map(({ podsVersion: _, sortedPods: __, ...rest }) => rest));
   const before = state();
   const wanted = podInfo(pod("new", { requests: { cpu: `${cpu}` }, spec: { priority: 10, ...more.spec } }));
   const decision = decide(snapshot, wanted, { evaluator: hotEvaluator(defaultProfile), random: prng(1) }, {

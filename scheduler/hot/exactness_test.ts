@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import { codeAbsent, createScoreEngine, nodeColumns } from "../../asm/mod.ts";
+import { must } from "../../base/assert.ts";
+import { prng } from "../../base/prng.ts";
+import { decide } from "../core/cycle.ts";
+import { emptyListers } from "../core/listers.ts";
+import { podInfo } from "../core/node_info.ts";
+import { Profile } from "../core/profile.ts";
+import { referenceEvaluator } from "../core/reference.ts";
+import { Snapshot } from "../core/snapshot.ts";
+import { defaultProfile, plugins } from "../plugins/mod.ts";
+import { balance } from "../plugins/node_resources_balanced_allocation.ts";
+import { randomNode, randomPod, withRandomTerms } from "../testing.ts";
+import { hotEvaluator } from "./evaluator.ts";
+import { scalarKernel } from "./scalar_kernel.ts";
+
+const seeds = Number(Deno.env.get("SCHEDULER_SEEDS") ?? 30);
+
+Deno.test("the kernel's float32 estimates never change a score, on nodes of any size next to every rounding step", () => {
+  const engine = createScoreEngine(70, 1);
+  const twin = scalarKernel(engine);
+  for (let seed = 1; seed <= seeds * 100; seed++) {
+    const random = prng(seed);
+    const upTo = (bits: number) => Math.floor(random.next() * 2 ** random.int(bits + 1));
+    const [cpu, memory] = [upTo(19), upTo(44)];
+    const request = { cpu, memory, ephemeral: 0, any: true, nonZeroCpu: cpu || 100, nonZeroMemory: memory || 2 ** 27 };
+    const weights = { fit: random.int(101), balance: random.int(4), taints: 3, affinity: 2 };
+    /** With the pod, a whole percentage is used, give or take a few units or a few errors of float32. */
+    const usedOf = (capacity: number, wanted: number) => {
+      const off = random.int(2) === 0 ? random.int(3) - 1 : (random.next() - 0.5) * capacity * 2 ** -random.int(24);
+      return Math.max(0, Math.round(capacity * random.int(104) / 100 + off) - wanted);
+    };
+    const count = 1 + random.int(70);
+    for (let i = 0; i < count; i++) {
+      const allocatable = { cpu: cpu * random.int(3) + upTo(21), memory: memory * random.int(3) + upTo(50) };
+      const used = { cpu: usedOf(allocatable.cpu, cpu), memory: usedOf(allocatable.memory, memory) };
+      const set = (column: number, value: number) => must(engine.columns[column], "it exists")[i] = value;
+      set(nodeColumns.allocCpu, allocatable.cpu);
+      set(nodeColumns.allocMemory, allocatable.memory);
+      set(nodeColumns.allocPods, 1);
+      set(nodeColumns.usedCpu, used.cpu);
+      set(nodeColumns.usedMemory, used.memory);
+      set(nodeColumns.nonZeroCpu, usedOf(allocatable.cpu, request.nonZeroCpu));
+      set(nodeColumns.nonZeroMemory, usedOf(allocatable.memory, request.nonZeroMemory));
+      set(nodeColumns.balance, balance(used, allocatable));
+      engine.derive(i);
+    }
+    engine.slot(0).code.fill(0).fill(codeAbsent, count);
+    const [got, expected] = [engine, twin].map((kernel) => {
+      kernel.filter(count, 0, false, request);
+      kernel.score(count, 0, request, weights);
+      return { scores: engine.scores.slice(0, count), result: engine.result.slice() };
+    });
+    assert.deepEqual(got, expected, `seed ${seed}`);
+  }
+});
+
+Deno.test("decide() with the kernel equals decide() by plugins as a cluster fills: nodes, records, messages, victims", () => {
+  // A filter that is not compiled keeps preemption from its shortcuts.
+  const reference = referenceEvaluator(new Profile([...plugins, { name: "Passes", filter: { reject: () => [] } }]));
+  const budget = { spec: { selector: { matchLabels: { app: "app0" } } }, status: { disruptionsAllowed: 1 } };
+  let preemptions = 0;
+  for (let seed = 1; seed <= seeds; seed++) {
+    const random = prng(seed);
+    const hot = hotEvaluator(defaultProfile);
+    const listers = { ...emptyListers, budgets: () => seed % 2 === 0 ? [budget] : [] };
+    const [snapshot, plain] = [new Snapshot(listers), new Snapshot(listers)];
+    for (let i = seed % 23; i >= 0; i--) {
+      const node = randomNode(random, `n${i}`);
+      for (const each of [snapshot, plain]) each.setNode(node);
+    }
+    for (let step = 0; step < 100; step++) {
+      const made = randomPod(random, `p${step}`);
+      const labelled = withRandomTerms(random, made);
+      const info = podInfo(seed % 5 === 0 ? labelled : { ...labelled, spec: must(made.spec, "it has one") });
+      const pod = { ...info, priority: random.int(4), startedAt: random.int(3) };
+      const options = { explain: 1 + random.int(6) };
+      for (const node of plain.nodes) node.sortedPods = null;
+      const decision = decide(snapshot, pod, { evaluator: hot, random: prng(step) }, options);
+      const expected = decide(plain, pod, { evaluator: reference, random: prng(step) }, options);
+      assert.deepEqual(decision, expected, `seed ${seed} step ${step}`);
+      for (const each of [snapshot, plain]) {
+        if (decision.ok) each.setPod(pod, decision.node);
+        else if (decision.remedy?.kind === "preempt") {
+          for (const { uid } of decision.remedy.victims) each.removePod(uid);
+          if (step % 4 === 0) each.nominations.set({ pod, node: decision.remedy.node, victims: [] });
+          else each.setPod(pod, decision.remedy.node);
+        }
+      }
+      if (!decision.ok && decision.remedy?.kind === "preempt") preemptions++;
+    }
+  }
+  assert.ok(preemptions > 100, `only ${preemptions} preemptions`);
+});
