@@ -4,17 +4,21 @@
  * Not measured: reading the API, the queue, binding, and writing changed columns (one node here, as after each bind).
  * Input: seeded random clusters of 100, 1,000 and 5,000 nodes with five pods each, 64 different pods in turn;
  * `alike` is WASM with the same pod again and again.
+ * Two more rows time a whole decision: `decide` adds the choice and the record of the best nodes to `wasm`; `preempt` finds
+ * the victims for a pod that fits nowhere, on full nodes with four pods each.
  * Each way's results (reasons, scores, winner) are hashed and compared.
  *
  *     deno run -A bench/score_bench.ts [--json] [--quick]
  */
 import { crc32c } from "../base/crc32c.ts";
 import { prng } from "../base/prng.ts";
+import { decide } from "../scheduler/core/cycle.ts";
 import { podInfo } from "../scheduler/core/node_info.ts";
 import type { Evaluator } from "../scheduler/core/profile.ts";
 import { referenceEvaluator } from "../scheduler/core/reference.ts";
 import { Snapshot } from "../scheduler/core/snapshot.ts";
 import { hotEvaluator } from "../scheduler/hot/evaluator.ts";
+import { maxDecisionNodes } from "../scheduler/limits.ts";
 import { defaultProfile } from "../scheduler/plugins/mod.ts";
 import { node, pod, randomPod } from "../scheduler/testing.ts";
 
@@ -22,7 +26,7 @@ const seed = 42;
 
 export interface ScoreResult {
   readonly nodes: number;
-  readonly way: "wasm" | "alike" | "twin" | "plugins";
+  readonly way: "wasm" | "alike" | "twin" | "plugins" | "decide" | "preempt";
   /** Median, smallest and largest of the rounds, microseconds a pod. */
   readonly microseconds: number;
   readonly microsecondsMin: number;
@@ -78,35 +82,58 @@ function measure(way: ScoreResult["way"], evaluator: Evaluator, count: number, q
   const touched = podInfo(pod("touch", { requests: { cpu: "1m" } }));
   const podsPerRound = Math.max(
     8,
-    Math.floor((quick ? 2e4 : way === "plugins" ? 2e5 : way === "alike" ? 2e7 : 2e6) / count),
+    Math.floor((quick ? 2e4 : way === "plugins" ? 2e5 : way === "twin" ? 2e6 : 1e7) / count),
   );
+  const deps = { evaluator, random: prng(seed) };
   let moves = 0;
+  const times = time(podsPerRound, quick, (i) => {
+    // One node changed since the last pod, as a bind changes it.
+    const name = `node-${i % count}`;
+    // Under one key again and again, V8's Map gets slower with each time.
+    snapshot.removePod(`${moves}`);
+    snapshot.setPod({ ...touched, uid: `${++moves}` }, name);
+    const next = pods[way === "alike" ? 0 : i % pods.length] ?? touched;
+    if (way === "decide") return void decide(snapshot, next, deps, { explain: maxDecisionNodes });
+    const evaluation = evaluator.evaluate(snapshot, next);
+    if (evaluation.feasible > 0) evaluation.pick(0);
+  });
+  return { nodes: count, way, ...times, hash };
+}
+
+/** The victims are put back at once, so that the cluster stays full. The hash is of their names. */
+function measurePreemption(count: number, quick: boolean): ScoreResult {
+  const snapshot = new Snapshot();
+  for (let i = 0; i < count; i++) {
+    snapshot.setNode(node(`node-${i}`, { allocatable: { cpu: "4", memory: "32Gi" } }));
+    for (let j = 0; j < 4; j++) {
+      snapshot.setPod(podInfo(pod(`pod-${i}-${j}`, { requests: { cpu: "900m", memory: "500Mi" } })), `node-${i}`);
+    }
+  }
+  const deps = { evaluator: hotEvaluator(defaultProfile), random: prng(seed) };
+  const urgent = podInfo(pod("urgent", { requests: { cpu: "3", memory: "500Mi" }, spec: { priority: 10 } }));
+  const names: string[] = [];
+  const times = time(quick ? 4 : 50, quick, () => {
+    const decision = decide(snapshot, urgent, deps, { explain: maxDecisionNodes });
+    if (decision.ok || decision.remedy?.kind !== "preempt") throw new Error("the pod must preempt");
+    for (const victim of decision.remedy.victims) {
+      snapshot.setPod(victim, decision.remedy.node);
+      names.push(victim.name);
+    }
+  });
+  return { nodes: count, way: "preempt", ...times, hash: crc32c(new TextEncoder().encode(names.join())) };
+}
+
+function time(podsPerRound: number, quick: boolean, onePod: (i: number) => void) {
   const rounds: number[] = [];
   for (let round = 0; round < (quick ? 3 : 15); round++) {
     const start = performance.now();
-    for (let i = 0; i < podsPerRound; i++) {
-      // One node changed since the last pod, as a bind changes it.
-      const name = `node-${i % count}`;
-      // Under one key again and again, V8's Map gets slower with each time.
-      snapshot.removePod(`${moves}`);
-      snapshot.setPod({ ...touched, uid: `${++moves}` }, name);
-      const evaluation = evaluator.evaluate(snapshot, pods[way === "alike" ? 0 : i % pods.length] ?? touched);
-      if (evaluation.feasible > 0) evaluation.pick(0);
-    }
+    for (let i = 0; i < podsPerRound; i++) onePod(i);
     rounds.push(((performance.now() - start) * 1000) / podsPerRound);
   }
   // The first rounds warm the compiler up.
   const sorted = rounds.slice(Math.floor(rounds.length / 3)).sort((a, b) => a - b);
   const at = (share: number) => sorted[Math.floor(share * (sorted.length - 1))] ?? 0;
-  return {
-    nodes: count,
-    way,
-    microseconds: at(0.5),
-    microsecondsMin: at(0),
-    microsecondsMax: at(1),
-    podsPerRound,
-    hash,
-  };
+  return { microseconds: at(0.5), microsecondsMin: at(0), microsecondsMax: at(1), podsPerRound };
 }
 
 /** @throws when the ways disagree */
@@ -116,13 +143,14 @@ export function run(options: { readonly quick: boolean }): ScoreResult[] {
     const ways = [
       measure("wasm", hotEvaluator(defaultProfile, "wasm"), count, options.quick),
       measure("alike", hotEvaluator(defaultProfile, "wasm"), count, options.quick),
+      measure("decide", hotEvaluator(defaultProfile, "wasm"), count, options.quick),
       measure("twin", hotEvaluator(defaultProfile, "twin"), count, options.quick),
       measure("plugins", referenceEvaluator(defaultProfile), count, options.quick),
     ];
     for (const { way, hash } of ways) {
       if (hash !== ways[0]?.hash) throw new Error(`${way} disagrees with wasm at ${count} nodes: ${hash}`);
     }
-    results.push(...ways);
+    results.push(...ways, measurePreemption(count, options.quick));
   }
   return results;
 }
