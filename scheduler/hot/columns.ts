@@ -84,15 +84,20 @@ export class Columns {
   }
 
   #set(column: number, index: number, value: number): void {
-    must(this.#engine.columns[column], "every column exists")[index] = value;
+    this.#column(column)[index] = value;
   }
 
-  /** Whether the node's allocatable holds the request: NodeResourcesFit's `preemptible`, without reading a node's objects. */
-  isLargeEnough(index: number, { cpu, memory, ephemeral }: ScoreRequest): boolean {
-    const { columns } = this.#engine;
-    return cpu <= (columns[nodeColumns.allocCpu]?.[index] ?? 0) &&
-      memory <= (columns[nodeColumns.allocMemory]?.[index] ?? 0) &&
-      ephemeral <= (columns[nodeColumns.allocEphemeral]?.[index] ?? 0);
+  #column(column: number): Float64Array {
+    return must(this.#engine.columns[column], "every column exists");
+  }
+
+  /** Whether a node's allocatable holds the request: NodeResourcesFit's `preemptible`, without reading the node's objects. */
+  isLargeEnoughFor({ cpu, memory, ephemeral }: ScoreRequest): (index: number) => boolean {
+    const cpus = this.#column(nodeColumns.allocCpu);
+    const memories = this.#column(nodeColumns.allocMemory);
+    const ephemerals = this.#column(nodeColumns.allocEphemeral);
+    return (index) =>
+      cpu <= (cpus[index] ?? 0) && memory <= (memories[index] ?? 0) && ephemeral <= (ephemerals[index] ?? 0);
   }
 
   /** The slot that holds the pod's signature, evaluated anew where needed. */

@@ -70,6 +70,9 @@ export function hotEvaluator(
       const best = feasible > 0 ? word(resultWords.best) : -1;
       const isKernels = !wasAsked && shares?.size === 0;
       last = isKernels ? pod : null;
+      const isLargeEnough = feasible === 0 && pod.request.extended.length === 0
+        ? columns.isLargeEnoughFor(pod.request)
+        : null;
       return {
         feasible,
         best,
@@ -90,9 +93,7 @@ export function hotEvaluator(
         score: (index) => scores[index] ?? -1,
         firstAbove: (from, bar) => engine.firstAbove(count, from, bar),
         isPreemptible: (index) =>
-          (reasons[index] ?? 0) >= bitPods && pod.request.extended.length === 0
-            ? columns.isLargeEnough(index, pod.request)
-            : null,
+          isLargeEnough !== null && (reasons[index] ?? 0) >= bitPods ? isLargeEnough(index) : null,
       };
     },
   };

@@ -1,5 +1,6 @@
 import { lenientSelector, matchesSelector } from "../../api/labels.ts";
 import { podCondition } from "../../api/pods.ts";
+import { must } from "../../base/assert.ts";
 import { adjust } from "../core/topology_counts.ts";
 import { noneAvailable } from "../core/diagnosis.ts";
 import { type NodeInfo, type PodInfo, podsByImportance } from "../core/node_info.ts";
@@ -11,7 +12,6 @@ import {
   preemptionReason,
 } from "../core/plugin.ts";
 import type { Listers } from "../core/listers.ts";
-import { shortages } from "./shortages.ts";
 
 const notHelpful = "Preemption is not helpful for scheduling";
 const noVictims = "No preemption victims found for incoming pod";
@@ -71,13 +71,15 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
   else {
     let wanted = Math.max(Math.floor(hopeful.length * minCandidateNodesPercentage / 100), minCandidateNodesAbsolute);
     const first = random.int(hopeful.length);
-    for (const node of hopeful.slice(first).concat(hopeful.slice(0, first))) {
+    const sums = new TrialBySums();
+    for (let i = 0; i < hopeful.length; i++) {
+      const node = must(hopeful[(first + i) % hopeful.length], "the index is in range");
       // Why the others will not do only matters while none does.
       const needsWords = best === null;
       const bySums = filterRunner.dependsOnlyOnSums(evaluation.reason(node.index), node);
       if (!needsWords && !bySums && isTooSmall(filterRunner, node)) continue;
-      let found = selectVictims(filterRunner, node, bySums);
-      if (needsWords && found === unexplained) found = selectVictims(filterRunner, node, false);
+      let found = selectVictims(filterRunner, node, bySums ? sums : null);
+      if (needsWords && found === unexplained) found = selectVictims(filterRunner, node, null);
       if (!("victims" in found)) {
         for (const text of found) adjust(reasons, text, 1);
         continue;
@@ -118,40 +120,48 @@ function trialByFilters(filterRunner: PodFilters, node: NodeInfo): Trial {
 
 /** The same for a node that only NodeResourcesFit objects to, without changing the snapshot or calling a filter. */
 class TrialBySums implements Trial {
-  readonly #pod: PodInfo;
-  readonly #allocatable: NodeInfo["allocatable"];
-  readonly #used: NodeInfo["used"];
-  #pods: number;
+  // What is left with the pod on the node. A resource that it does not ask for is never short.
+  #cpu = 0;
+  #memory = 0;
+  #ephemeral = 0;
+  #pods = 0;
 
-  constructor({ pod, snapshot }: PodFilters, node: NodeInfo) {
-    this.#pod = pod;
-    this.#allocatable = node.allocatable;
-    this.#used = { ...node.used };
-    this.#pods = node.pods.size;
-    for (const other of snapshot.nominations.before(pod, node.name)) this.suppose(other, 1);
+  /** One object serves all nodes of a search, because V8 allocates each floating-point field by itself. */
+  start({ pod, snapshot }: PodFilters, { name, allocatable, used, pods }: NodeInfo): this {
+    const { cpu, memory, ephemeral } = pod.request;
+    this.#cpu = cpu > 0 ? allocatable.cpu - used.cpu - cpu : Infinity;
+    this.#memory = memory > 0 ? allocatable.memory - used.memory - memory : Infinity;
+    this.#ephemeral = ephemeral > 0 ? allocatable.ephemeral - used.ephemeral - ephemeral : Infinity;
+    this.#pods = allocatable.pods - pods.size - 1;
+    for (const other of snapshot.nominations.before(pod, name)) this.suppose(other, 1);
+    return this;
   }
 
   suppose({ request }: PodInfo, sign: 1 | -1): void {
-    this.#used.cpu += sign * request.cpu;
-    this.#used.memory += sign * request.memory;
-    this.#used.ephemeral += sign * request.ephemeral;
-    this.#pods += sign;
+    this.#cpu -= sign * request.cpu;
+    this.#memory -= sign * request.memory;
+    this.#ephemeral -= sign * request.ephemeral;
+    this.#pods -= sign;
   }
 
   fits(): boolean {
-    return shortages(this.#pod, this.#allocatable, this.#used, this.#pods).length === 0;
+    return this.#cpu >= 0 && this.#memory >= 0 && this.#ephemeral >= 0 && this.#pods >= 0;
   }
 }
 
 /** Supposes all weaker pods gone, then lets each stay that can. @returns or why that would not do */
-function selectVictims(filterRunner: PodFilters, node: NodeInfo, bySums: boolean): Candidate | readonly string[] {
+function selectVictims(
+  filterRunner: PodFilters,
+  node: NodeInfo,
+  sums: TrialBySums | null,
+): Candidate | readonly string[] {
   const { pod, snapshot } = filterRunner;
   const weaker = podsByImportance(node).filter(({ priority }) => priority < pod.priority);
   if (weaker.length === 0) return [noVictims];
-  const trial = bySums ? new TrialBySums(filterRunner, node) : trialByFilters(filterRunner, node);
+  const trial = sums?.start(filterRunner, node) ?? trialByFilters(filterRunner, node);
   for (const other of weaker) trial.suppose(other, -1);
   if (!trial.fits()) {
-    if (bySums) return unexplained;
+    if (sums !== null) return unexplained;
     const texts = filterRunner.texts(filterRunner.code(node), node);
     for (const other of weaker) trial.suppose(other, 1);
     return texts;
@@ -177,7 +187,8 @@ function selectVictims(filterRunner: PodFilters, node: NodeInfo, bySums: boolean
 }
 
 function isMilder({ harm }: Candidate, than: Candidate): boolean {
-  const at = harm.findIndex((value, i) => value !== than.harm[i]);
+  let at = 0;
+  while (at < harm.length - 1 && harm[at] === than.harm[at]) at++;
   return (harm[at] ?? 0) < (than.harm[at] ?? 0);
 }
 
