@@ -1,3 +1,4 @@
+import { renewalDelayMs } from "../base/aligned_delay.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { leases } from "../api/resources.ts";
 import { formatMicroTime } from "../api/time.ts";
@@ -175,7 +176,7 @@ class Election implements LeaderElection {
     let failed = false;
     while (!this.#stop.signal.aborted) {
       // Sleeping is cut short by stop alone: watch events about our own renewals must not make us renew at once.
-      await this.#sleep(failed ? retryPeriodMs / 4 : retryPeriodMs, true);
+      await this.#sleep(failed ? retryPeriodMs / 4 : renewalDelayMs(clock.now(), retryPeriodMs), true);
       if (this.#stop.signal.aborted) break;
       const startedAt = clock.monotonic();
       const left = renewedAt + renewDeadlineMs - startedAt;

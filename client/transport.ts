@@ -1,3 +1,4 @@
+import { alignedDelayMs } from "../base/aligned_delay.ts";
 import { instanceHeader } from "../api/instance.ts";
 import type {
   Clock,
@@ -329,7 +330,8 @@ class EndpointPool {
   /** A stopped process keeps its connections open: without a probe its watches would be silent for ever. */
   #scheduleProbe(): void {
     if (this.#probeTimer !== null || this.#closed) return;
-    this.#probeTimer = this.#deps.timers.schedule(limits.watchProbePeriodMs, () => {
+    const delayMs = alignedDelayMs(this.#deps.clock.now(), limits.watchProbePeriodMs);
+    this.#probeTimer = this.#deps.timers.schedule(delayMs, () => {
       this.#probeTimer = null;
       const now = this.#deps.clock.monotonic();
       for (const endpoint of this.#endpoints) {

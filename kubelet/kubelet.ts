@@ -34,6 +34,8 @@ import { createVolumes } from "./volumes/volumes.ts";
 export interface KubeletTimers {
   /** Of the node's Lease. */
   readonly heartbeatMs: number;
+  /** For the few workers of one machine, whose heartbeats then share a write to the store. Simulated nodes ignore it. */
+  readonly alignsHeartbeats?: boolean;
   /** How long others wait for a heartbeat; the lease states four fifths of it. */
   readonly monitorGraceMs: number;
   readonly restartBackoffMs?: number;
@@ -186,7 +188,10 @@ class Kubelet {
     this.#closers.push(() => server.close());
     const agent = new NodeAgent({
       node: await this.#describe(runtime, Number(new URL(server.url).port || 443)),
-      statusManager: statusTimersOf(this.#config.timers),
+      statusManager: {
+        ...statusTimersOf(this.#config.timers),
+        alignsHeartbeats: this.#config.timers.alignsHeartbeats === true,
+      },
       timings: timingsOf(this.#config.timers),
       clusterDomain,
       seccompDirectory: `${dataDirectory}/seccomp`,

@@ -1,3 +1,4 @@
+import { renewalDelayMs } from "../base/aligned_delay.ts";
 import type { KubeObject } from "../api/meta.ts";
 import type { Lease, Node } from "../api/gen/types.ts";
 import { leases, nodes } from "../api/resources.ts";
@@ -31,6 +32,8 @@ export interface NodeStatusTimers {
   readonly leaseDurationMs: number;
   /** The delay between registration and the first heartbeat. The default is none. */
   readonly firstBeatMs?: number;
+  /** Heartbeats leave together with those of the machine's other kubelets, instead of apart from them. */
+  readonly alignsHeartbeats?: boolean;
 }
 
 /** Registers the Node, keeps its status up to date and renews its Lease (KEP-589). */
@@ -147,21 +150,24 @@ export class NodeStatusManager {
   async #beat(): Promise<void> {
     const { timers, clock, log, random } = this.#deps;
     if (this.#abort.signal.aborted) return;
-    let delayMs = this.#periods.heartbeatMs;
+    const { heartbeatMs, alignsHeartbeats = false } = this.#periods;
+    let retryMs: number | undefined;
     try {
       await this.#renew();
       if (clock.monotonic() - this.#reportedAtMs >= limits.nodeStatusReportMs) void this.#report();
     } catch (error) {
       log.warn("failed to renew the node lease", { node: this.#node.name, error: String(error) });
-      delayMs = Math.min(delayMs, limits.apiRetry.initialMs * (1 + random.next()));
+      retryMs = Math.min(heartbeatMs, limits.apiRetry.initialMs * (1 + random.next()));
     }
     if (this.#abort.signal.aborted) return;
     // Jitter keeps thousands of kubelets from sending heartbeats at the same moment.
-    delayMs *= 0.95 + random.next() * 0.1;
+    const delayMs = alignsHeartbeats && retryMs === undefined
+      ? renewalDelayMs(clock.now(), heartbeatMs)
+      : (retryMs ?? heartbeatMs) * (0.95 + random.next() * 0.1);
     const dueAtMs = clock.monotonic() + delayMs;
     this.#timer = timers.schedule(delayMs, () => {
       const lateMs = Math.round(clock.monotonic() - dueAtMs);
-      if (lateMs > Math.max(limits.minStallMs, this.#periods.heartbeatMs)) {
+      if (lateMs > Math.max(limits.minStallMs, heartbeatMs)) {
         log.warn("this kubelet stalled: its heartbeat is late", { node: this.#node.name, lateMs });
       }
       void this.#beat();

@@ -1,3 +1,4 @@
+import { alignedDelayMs } from "../base/aligned_delay.ts";
 import type { Pod } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { pods } from "../api/resources.ts";
@@ -155,7 +156,8 @@ class ServiceProxy {
 
   #followMachine(kernel: Kernel): void {
     if (this.#state === "stopped") return;
-    this.#machineTimer = this.#deps.timers.schedule(limits.machineCheckMs, () => {
+    const { clock, timers } = this.#deps;
+    this.#machineTimer = timers.schedule(alignedDelayMs(clock.now(), limits.machineCheckMs), () => {
       kernel.readMachine().then((machine) => {
         if (JSON.stringify(machine) === JSON.stringify(this.#machine)) return;
         this.#machine = machine;

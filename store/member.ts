@@ -130,6 +130,7 @@ export async function startMember(
   });
   const server = new ClientServer({
     front,
+    clock: platform.clock,
     timers: platform.timers,
     log: platform.log,
     clusterId: config.clusterId,

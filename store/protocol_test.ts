@@ -228,7 +228,7 @@ Deno.test("a session with every method sends the bytes that version 1 sent, and 
   // Nothing of the session waits: a timer would be a beat, or the end of patience.
   const timers: Timers = { schedule: () => ({ cancel: () => {} }), sleep: () => new Promise(() => {}) };
   const log: Log = { debug() {}, info() {}, warn: assert.fail, error: assert.fail, with: () => log };
-  const members = new ClientServer({ front: answering(), timers, log });
+  const members = new ClientServer({ front: answering(), clock: { now: () => 0, monotonic: () => 0 }, timers, log });
   const frames: Frames = {
     dial: () => {
       setTimeout(() => members.accept(server));

@@ -55,7 +55,7 @@ class FakeCluster {
     const config = { compaction: { mode: "revision", keepRevisions: 1e6 }, leaseExtensionMs: 0 } as const;
     const front = new StoreFront({ machine, consensus, deps: platform, config });
     front.setLeading(this.leader === i);
-    const server = new ClientServer({ front, timers: platform.timers, log: platform.log });
+    const server = new ClientServer({ front, ...platform });
     this.fronts[i] = front;
     this.servers[i] = server;
     void platform.network.frames.listen(`tcp:${this.names[i]}:1`, {}, (connection) => server.accept(connection));

@@ -1,4 +1,5 @@
-import type { FrameConnection, Log, Timer, Timers } from "../platform/mod.ts";
+import { alignedDelayMs } from "../base/aligned_delay.ts";
+import type { Clock, FrameConnection, Log, Timer, Timers } from "../platform/mod.ts";
 import { type StoreFront } from "./front.ts";
 import { storeLimits } from "./limits.ts";
 import { answer, asWatch, errorFields, MessageReader, overdueCode, sendMessage, watchCode } from "./messages.ts";
@@ -15,6 +16,7 @@ export interface Rest {
 /** Serves one member's store to clients over frames: pipelined calls, watches, and who leads. */
 export class ClientServer {
   readonly #front: StoreFront;
+  readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #log: Log;
   readonly #clusterId: string | undefined;
@@ -26,11 +28,12 @@ export class ClientServer {
   #beat: Timer | null = null;
   #closed = false;
 
-  constructor(parts: { front: StoreFront; timers: Timers; log: Log; clusterId?: string; rest?: Rest }) {
+  constructor(parts: { front: StoreFront; clock: Clock; timers: Timers; log: Log; clusterId?: string; rest?: Rest }) {
     this.#rest = parts.rest;
     this.#clusterId = parts.clusterId;
     this.#front = parts.front;
     this.#answer = dispatcher(handlersOf(parts.front));
+    this.#clock = parts.clock;
     this.#timers = parts.timers;
     this.#log = parts.log;
     this.#scheduleBeat();
@@ -74,7 +77,7 @@ export class ClientServer {
   }
 
   #scheduleBeat(): void {
-    this.#beat = this.#timers.schedule(storeLimits.serverBeatMs, () => {
+    this.#beat = this.#timers.schedule(alignedDelayMs(this.#clock.now(), storeLimits.serverBeatMs), () => {
       this.leaderChanged();
       this.#scheduleBeat();
     });

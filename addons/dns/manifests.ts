@@ -171,7 +171,7 @@ function deployment({ replicas }: DnsOptions): KubeObject {
             volumeMounts: [{ name: "config-volume", mountPath: "/etc/coredns", readOnly: true }],
             startupProbe: { ...http("/ready", 8181), periodSeconds: 1, timeoutSeconds: 30, failureThreshold: 300 },
             livenessProbe: { ...http("/health", 8080), periodSeconds: 10, timeoutSeconds: 30, failureThreshold: 6 },
-            readinessProbe: { ...http("/ready", 8181), periodSeconds: 1, timeoutSeconds: 10, failureThreshold: 3 },
+            readinessProbe: { ...http("/ready", 8181), periodSeconds: 5, timeoutSeconds: 10, failureThreshold: 3 },
             securityContext: {
               allowPrivilegeEscalation: false,
               // DAC_OVERRIDE: without a bundler the sources are mounted, which belong to whoever made the cluster.

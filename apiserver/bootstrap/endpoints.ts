@@ -1,3 +1,4 @@
+import { renewalDelayMs } from "../../base/aligned_delay.ts";
 import { fromUtf8, prefixEnd, utf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { endpoints, endpointSlices, type ResourceInfo } from "../../api/resources.ts";
@@ -10,6 +11,7 @@ import type { Log, Timers } from "../../platform/mod.ts";
 import { create } from "../registry/create.ts";
 import { modify, type Next } from "../registry/write.ts";
 import { loopbackUser } from "../authn/user.ts";
+import { parseCached } from "../watchcache/cached.ts";
 import type { Writing } from "../registry/writing.ts";
 
 type Needs = Writing & { readonly config: ServerConfig; readonly log: Log; readonly timers: Timers };
@@ -60,7 +62,8 @@ export class EndpointReconciler {
       this.#registry.log.warn("Cannot reconcile the kubernetes endpoints", { error: String(error) });
     }
     if (this.#stopped) return;
-    this.#timer = this.#registry.timers.schedule(this.#periodMs, () => void this.#round());
+    const { clock, timers } = this.#registry;
+    this.#timer = timers.schedule(renewalDelayMs(clock.now(), this.#periodMs), () => void this.#round());
   }
 
   async #renew(): Promise<void> {
@@ -108,7 +111,13 @@ export class EndpointReconciler {
     const strategy = registry.strategy(info);
     const context = { user: loopbackUser, dryRun: false, warnings: [] };
     const target = { strategy, namespace: "default", name: "kubernetes" };
-    if (strategy.cache.get("default", "kubernetes") === undefined) {
+    const changed = Object.fromEntries(content.map((field) => [field, fields(wanted)[field]]));
+    const isCurrent = (object: KubeObject) =>
+      content.every((field) => equalJson(fields(object)[field], changed[field]));
+    const cached = strategy.cache.get("default", "kubernetes");
+    // What a stale cache hides is repaired in the next round.
+    if (cached !== undefined && isCurrent(parseCached(cached))) return;
+    if (cached === undefined) {
       try {
         await create(registry, context, strategy, "default", wanted);
         return;
@@ -120,9 +129,8 @@ export class EndpointReconciler {
       ...target,
       next: ({ object }): Next => {
         if (object === null) return { kind: "put", object: wanted };
-        const changed = Object.fromEntries(content.map((field) => [field, fields(wanted)[field]]));
+        if (isCurrent(object)) return { kind: "keep" };
         const next = Object.assign(structuredClone(object), changed);
-        if (equalJson(next, object)) return { kind: "keep" };
         if (info === endpointSlices) {
           next.metadata = { ...next.metadata, generation: (object.metadata?.generation ?? 0) + 1 };
         }

@@ -1,6 +1,7 @@
+import { alignedDelayMs } from "../../base/aligned_delay.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { DiskFaults, LinkFaults } from "../../platform/faults/mod.ts";
-import type { FrameConnection, Network, Timer, Timers } from "../../platform/mod.ts";
+import type { FrameConnection, Platform, Timer } from "../../platform/mod.ts";
 import { fieldsOf } from "../json.ts";
 import { encodeControl } from "../supervisor/control.ts";
 import { layout } from "../home.ts";
@@ -24,7 +25,7 @@ export function applyTable(name: string, table: FaultTable, targets: FaultTarget
 export function listenForFaults(
   name: string,
   targets: FaultTargets,
-  deps: { readonly network: Network; readonly timers: Timers },
+  deps: Pick<Platform, "clock" | "network" | "timers">,
 ): void {
   const again = () => void deps.timers.schedule(redialMs, () => void dial());
 
@@ -49,7 +50,7 @@ export function listenForFaults(
     connection.send(encodeControl({ op: "listen", name, pid: Deno.pid }));
     const beat = () => {
       connection.send(encodeControl({ op: "heartbeat" }));
-      timer = deps.timers.schedule(heartbeatMs, beat);
+      timer = deps.timers.schedule(alignedDelayMs(deps.clock.now(), heartbeatMs), beat);
     };
     beat();
   }

@@ -18,6 +18,7 @@ export interface ClusterTimers {
   };
   readonly node: {
     readonly heartbeatMs: number;
+    readonly alignsHeartbeats?: boolean;
     readonly monitorPeriodMs: number;
     readonly monitorGraceMs: number;
     readonly podEvictionMs: number;
@@ -44,6 +45,7 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
     leaderElection: { leaseDurationMs: 5_000, renewDeadlineMs: 4_000, retryPeriodMs: 1_000 },
     node: {
       heartbeatMs: 1_000,
+      alignsHeartbeats: true,
       monitorPeriodMs: 250,
       monitorGraceMs: 4_000,
       podEvictionMs: 2_000,

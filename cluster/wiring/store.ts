@@ -1,3 +1,4 @@
+import { alignedDelayMs } from "../../base/aligned_delay.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { lossyDisk } from "../../platform/faults/mod.ts";
 import type { Tracer } from "../../platform/tracing/mod.ts";
@@ -62,7 +63,7 @@ export async function startStoreInstance(
   };
   const keepTelling = () => {
     tell();
-    platform.timers.schedule(detailMs, keepTelling);
+    platform.timers.schedule(alignedDelayMs(platform.clock.now(), detailMs), keepTelling);
   };
   keepTelling();
   member.onLeaderChange(() => platform.timers.schedule(roleDelayMs, tell));

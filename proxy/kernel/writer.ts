@@ -1,3 +1,4 @@
+import { alignedDelayMs } from "../../base/aligned_delay.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { Gauge, Platform, Timer } from "../../platform/mod.ts";
 import type { NetfilterSocket } from "../../platform/netfilter.ts";
@@ -54,7 +55,8 @@ export class KernelWriter {
     if (machine !== this.#wanted?.machine) this.#services.table = this.#policies.table = null;
     const hasNewPolicies = policies !== this.#wanted?.policies;
     this.#wanted = { machine, policies };
-    this.#timer ??= this.#deps.timers.schedule(limits.kernelCheckMs, () => this.#check());
+    const { clock, timers } = this.#deps;
+    this.#timer ??= timers.schedule(alignedDelayMs(clock.now(), limits.kernelCheckMs), () => this.#check());
     if (this.#elect()) {
       if (hasNewPolicies || this.#policies.table === null) {
         this.#try(this.#policies, policies !== null, (socket) => {

@@ -44,7 +44,7 @@ export function createGateway(
     readonly sha256: Sha256;
   },
 ): Gateway {
-  const headers = new Headers({ ...config, own: stores.own, timers: deps.timers, log: deps.log });
+  const headers = new Headers({ ...config, ...deps, own: stores.own });
   const facade: Facade = {
     ...stores,
     ...deps,

@@ -1,4 +1,5 @@
-import type { Log, Timer, Timers } from "../../platform/mod.ts";
+import { alignedDelayMs } from "../../base/aligned_delay.ts";
+import type { Clock, Log, Timer, Timers } from "../../platform/mod.ts";
 import type { Store, StoreStatus } from "../types.ts";
 import { numberOf } from "./ids.ts";
 import { etcdLimits } from "./limits.ts";
@@ -12,6 +13,7 @@ export class Headers {
   readonly memberId: bigint;
   readonly #clusterId: bigint;
   readonly #own: Store;
+  readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #log: Log;
   #timer: Timer | null = null;
@@ -19,10 +21,11 @@ export class Headers {
   #revision = 0;
   #closed = false;
 
-  constructor(parts: { clusterId: string; memberId: string; own: Store; timers: Timers; log: Log }) {
+  constructor(parts: { clusterId: string; memberId: string; own: Store; clock: Clock; timers: Timers; log: Log }) {
     this.memberId = numberOf(parts.memberId);
     this.#clusterId = numberOf(parts.clusterId);
     this.#own = parts.own;
+    this.#clock = parts.clock;
     this.#timers = parts.timers;
     this.#log = parts.log;
     void this.#look();
@@ -56,7 +59,9 @@ export class Headers {
       this.#log.debug("this gateway's member does not respond", { error: String(error) });
     }
     if (this.#closed) return;
-    const delayMs = this.#term === 0 ? etcdLimits.firstStatusIntervalMs : etcdLimits.statusIntervalMs;
+    const delayMs = this.#term === 0
+      ? etcdLimits.firstStatusIntervalMs
+      : alignedDelayMs(this.#clock.now(), etcdLimits.statusIntervalMs);
     this.#timer = this.#timers.schedule(delayMs, () => void this.#look());
   }
 }

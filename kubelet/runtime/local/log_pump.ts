@@ -1,3 +1,4 @@
+import { alignedDelayMs } from "../../../base/aligned_delay.ts";
 import { concatBytes, emptyBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { Mutex } from "../../../platform/async/mod.ts";
 import type { DiskFile, Platform, Timer } from "../../../platform/mod.ts";
@@ -140,7 +141,8 @@ export class LogPump {
 
   #schedule(): void {
     if (this.#closed) return;
-    this.#timer = this.#deps.timers.schedule(this.#quietMs, () => {
+    const { clock, timers } = this.#deps;
+    this.#timer = timers.schedule(alignedDelayMs(clock.now(), this.#quietMs), () => {
       this.flush().catch((error) => {
         // A full disk, most likely. The output stays in its file; the next look tries again.
         this.#deps.log.warn("failed to write the container log", { directory: this.#directory, error: String(error) });

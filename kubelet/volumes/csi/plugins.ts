@@ -1,3 +1,4 @@
+import { alignedDelayMs } from "../../../base/aligned_delay.ts";
 import {
   type Csi,
   type CsiConnection,
@@ -25,7 +26,7 @@ export interface Plugin extends Csi {
   readonly can: (ability: keyof typeof nodeAbility) => boolean;
 }
 
-export interface PluginsDeps extends Pick<Platform, "disk" | "timers" | "log"> {
+export interface PluginsDeps extends Pick<Platform, "clock" | "disk" | "timers" | "log"> {
   readonly connect: ConnectCsi;
   /** Tells the API of all drivers that there are now. */
   readonly announce: (plugins: readonly Plugin[]) => Promise<void>;
@@ -83,11 +84,12 @@ export class Plugins {
 
   /** Polled, because Deno's watch says nothing of a new link that leads out of the directory. */
   async #look(): Promise<void> {
-    const { log, timers } = this.#deps;
+    const { clock, log, timers } = this.#deps;
     await this.#scan().catch((error) => {
       if (!this.#stopped) log.warn("failed to register CSI drivers, will retry", { error: String(error) });
     });
-    if (!this.#stopped) this.#timer = timers.schedule(limits.pluginPollMs, () => void this.#look());
+    if (this.#stopped) return;
+    this.#timer = timers.schedule(alignedDelayMs(clock.now(), limits.pluginPollMs), () => void this.#look());
   }
 
   async #scan(): Promise<void> {
