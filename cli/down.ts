@@ -2,7 +2,7 @@ import { removeCluster, stopCluster } from "../cluster/lifecycle/bring_up.ts";
 import { DeadlineError } from "../cluster/deadlines.ts";
 import { clusterDirectories, directoryState } from "../cluster/directory.ts";
 import { homeDirectory } from "../cluster/home.ts";
-import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { askSettledStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { balancerUrl } from "../cluster/model/addresses.ts";
 import { checkName, clusterNames, readSpec } from "../cluster/spec_file.ts";
 import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
@@ -57,7 +57,7 @@ export async function list(output: "text" | "json"): Promise<void> {
   for (const name of await clusterNames()) {
     const spec = await readSpec(name);
     if (spec === null) continue;
-    const state = await askStatus(name, platform).then((status): ListedCluster["state"] => {
+    const state = await askSettledStatus(name, platform).then((status): ListedCluster["state"] => {
       return status === null || spec.isRemoved
         ? "Stopped"
         : status.components.every((each) => each.ready)

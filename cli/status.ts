@@ -6,7 +6,7 @@ import type { ComponentStatus } from "../cluster/supervisor/control.ts";
 import { externalStorePki } from "../cluster/components/external_store.ts";
 import { describeFaults } from "../cluster/faults/names.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
-import { askFaults, askStatus } from "../cluster/lifecycle/lifecycle.ts";
+import { askFaults, askSettledStatus, askStatus, type SupervisorStatus } from "../cluster/lifecycle/lifecycle.ts";
 import type { MachineRow } from "../cluster/machines/overview.ts";
 import { electionLeases } from "../cluster/model/components.ts";
 import { memberProblems } from "../cluster/components/member_problems.ts";
@@ -47,7 +47,14 @@ const apiTimeoutMs = 2_000;
 
 /** The supervisor's view, with the leaders of the lease-elected components filled in from the API when it answers. */
 export async function componentStatuses(spec: ClusterSpec, platform: Platform): Promise<readonly ComponentStatus[]> {
-  const status = await askStatus(spec.name, platform);
+  return await withLeaders(spec, await askSettledStatus(spec.name, platform), platform);
+}
+
+async function withLeaders(
+  spec: ClusterSpec,
+  status: SupervisorStatus | null,
+  platform: Platform,
+): Promise<readonly ComponentStatus[]> {
   if (status === null) return processesOf(spec).map(stoppedStatus);
   const holders = await leaseHolders(spec, platform);
   return status.components.map((each) => {
@@ -129,7 +136,7 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
   const supervisor = await askStatus(spec.name, platform);
   const own = { name: "supervisor", role: "", restarts: 0, address: "", detail: "", ready: true };
   const components = [
-    ...await componentStatuses(spec, platform),
+    ...await withLeaders(spec, supervisor, platform),
     { ...own, pid: supervisor?.supervisorPid ?? null, state: supervisor === null ? "stopped" : "ready" },
   ];
   const resident = components.map((each) => each.pid === null ? 0 : residentBytes(each.pid));

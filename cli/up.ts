@@ -40,6 +40,8 @@ export async function up(options: UpOptions): Promise<void> {
       ...options,
       bootstrap: { nodes, objects },
       mergeKubeconfig: true,
+      // The JSON lists every component, and scripts expect them to be ready.
+      defersStandbys: options.output === "text",
       onProgress: show,
       onClaimed: interrupt.onClaimed,
     },

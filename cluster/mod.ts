@@ -3,7 +3,7 @@ export { createCluster, removeCluster, resumeCluster } from "./lifecycle/bring_u
 export type { BringUpOptions, Progress } from "./lifecycle/wait_ready.ts";
 export { adminClient } from "./api_access.ts";
 export { CliError, exitCode } from "./errors.ts";
-export { askStatus, stopProcesses, toolPlatform } from "./lifecycle/lifecycle.ts";
+export { askSettledStatus, askStatus, stopProcesses, toolPlatform } from "./lifecycle/lifecycle.ts";
 export { balancerUrl } from "./model/addresses.ts";
 export type { UpRequest } from "./lifecycle/provision.ts";
 export type { ClusterSpec } from "./model/spec.ts";

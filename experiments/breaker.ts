@@ -3,7 +3,7 @@ import type { Platform } from "../platform/mod.ts";
 import type { ComponentStatus } from "../cluster/supervisor/control.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { rulesBetween } from "../cluster/faults/names.ts";
-import { askFaults, askStatus } from "../cluster/lifecycle/lifecycle.ts";
+import { askFaults, askSettledStatus } from "../cluster/lifecycle/lifecycle.ts";
 import { processesOf } from "../cluster/model/topology.ts";
 import { storeMembers } from "../cluster/model/addresses.ts";
 import { dataDirectory } from "../cluster/home.ts";
@@ -44,7 +44,7 @@ export class Breaker {
   }
 
   async components(): Promise<readonly ComponentStatus[]> {
-    const status = await askStatus(this.#spec.name, this.#platform);
+    const status = await askSettledStatus(this.#spec.name, this.#platform);
     if (status !== null) return status.components;
     throw new CliError(exitCode.notReady, `Cluster "${this.#spec.name}" has no running supervisor`, {
       hint: `deno task cluster start --name ${this.#spec.name}`,

@@ -3,7 +3,7 @@ import type { Platform } from "../../platform/mod.ts";
 import { DeadlineError } from "../deadlines.ts";
 import { clusterDirectories } from "../directory.ts";
 import { dataDirectory, layout } from "../home.ts";
-import { askStatus, recordedProcesses } from "../lifecycle/lifecycle.ts";
+import { askSettledStatus, recordedProcesses } from "../lifecycle/lifecycle.ts";
 import { findFirewallFor } from "../network/pod_network.ts";
 import { hasPodNetwork } from "../model/runtimes.ts";
 import { isAlive } from "../host/processes.ts";
@@ -20,7 +20,7 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
   const spec = await readSpec(name).catch(() => null);
   const facts = { name, notReady: [], firewall: null, certificate: null, now: platform.clock.now() };
   if (spec === null) return { ...facts, state: "broken" };
-  const status = await askStatus(name, platform).catch((error) => {
+  const status = await askSettledStatus(name, platform).catch((error) => {
     if (error instanceof DeadlineError) return "unresponsive" as const;
     throw error;
   });

@@ -19,7 +19,8 @@ import { components, entryOf } from "../model/components.ts";
 import { clientsStartMs } from "../model/supervision.ts";
 import { storeEnvironment } from "../components/store_environment.ts";
 
-// argv: the data directory. Started detached by `cluster up` and `cluster start`; ends by a `shutdown` request.
+// argv: the data directory, and perhaps --defer-standbys. Started detached by `cluster up` and `cluster start`; ends by
+// a `shutdown` request.
 const dataDirectory = Deno.args[0] ?? "";
 Deno.chdir(dataDirectory);
 holdOwnBundle();
@@ -38,6 +39,7 @@ const supervisor = startSupervisor({
   dataDirectory: Deno.cwd(),
   wanted: () => processesOf(readOwnSpec()),
   inherited: await takeHandover(Deno.cwd()),
+  defersStandbys: Deno.args.includes("--defer-standbys"),
   // Here, and not in the CLI: a rootless cluster's links and mounts are in this process's namespaces.
   async cleanUp() {
     const { removeFormerWorkers, sweepContainers } = await import("../lifecycle/cleanup.ts");

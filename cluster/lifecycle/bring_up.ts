@@ -118,7 +118,7 @@ async function create(
     await options.seed?.(spec);
     await writeCreation(name, { step: "start", nodes, objects });
     await prepareProgram(name, options, platform);
-    await launchSupervisor(spec, platform);
+    await launchSupervisor(spec, platform, options);
     await waitReady(spec, startedAt, options, platform);
     await reportHostWarnings(spec, options, platform);
     await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, platform);

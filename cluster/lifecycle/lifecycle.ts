@@ -47,10 +47,13 @@ const stopGraceMs = 6_000;
 /** A supervisor that has died is noticed at once, so this only bounds one that is slow. */
 const supervisorStartMs = 60_000;
 const responseMs = 10_000;
+const standbysMs = 30_000;
 /** For requests that end processes, each of which may use up its grace period. */
 const slowResponseMs = 60_000;
 /** For each clean-up step that depends on another program or on the kernel. */
 const cleanUpMs = 30_000;
+
+export type SupervisorStatus = ControlResponse & { op: "status" };
 
 /** The platform of a short-lived program: it logs nothing below errors. */
 export function toolPlatform(): Platform {
@@ -82,9 +85,19 @@ export async function askStatus(
   name: string,
   platform: Platform,
   options: { readonly whileReady?: number } = {},
-): Promise<(ControlResponse & { op: "status" }) | null> {
+): Promise<SupervisorStatus | null> {
   const answer = await ask(name, { op: "status", ...options }, platform);
   return answer?.op === "status" ? answer : null;
+}
+
+/** {@linkcode askStatus}, once the standbys that `up` has not waited for are ready. One that is slow is reported as it is. */
+export async function askSettledStatus(name: string, platform: Platform): Promise<SupervisorStatus | null> {
+  let status: SupervisorStatus | null = null;
+  await poll(platform, { timeoutMs: stretched(standbysMs), intervalMs: 50 }, async () => {
+    status = await askStatus(name, platform);
+    return !status?.components.some(({ imminent }) => imminent);
+  });
+  return status;
 }
 
 /**
@@ -98,8 +111,8 @@ export async function askFaults(name: string, change: FaultChange | null, platfo
 }
 
 /** How every component stands. @throws CliError when no supervisor answers */
-export async function requireRunning(name: string, platform: Platform): Promise<ControlResponse & { op: "status" }> {
-  const status = await askStatus(name, platform);
+export async function requireRunning(name: string, platform: Platform): Promise<SupervisorStatus> {
+  const status = await askSettledStatus(name, platform);
   if (status === null) throw refusal(name, null);
   return status;
 }
@@ -131,12 +144,15 @@ function refusal(name: string, answer: ControlResponse | null): CliError {
 
 /**
  * Starts the detached supervisor, in namespaces of its own where that is the cluster's way, and waits until it answers.
- * @param beside a process of the cluster that runs already, and has those namespaces
+ * @param options.beside a process of the cluster that runs already, and has those namespaces
  */
 export async function launchSupervisor(
   spec: ClusterSpec,
   platform: Platform,
-  beside?: ProcessId,
+  { beside, defersStandbys }: {
+    readonly beside?: ProcessId | undefined;
+    readonly defersStandbys?: boolean | undefined;
+  } = {},
 ): Promise<void> {
   const { name } = spec;
   const directory = dataDirectory(name);
@@ -151,6 +167,7 @@ export async function launchSupervisor(
   await launch({
     name,
     what: "supervisor",
+    flags: defersStandbys ? ["--defer-standbys"] : [],
     wrap: (command) => inCgroup(isRootless(spec) ? inNamespaces(command) : command),
     isThere: async () => await askStatus(name, platform) !== null,
   }, platform);
@@ -186,17 +203,21 @@ interface Launch {
   readonly name: string;
   /** Its file in `entry/`, and its log. */
   readonly what: "supervisor" | "gate";
+  readonly flags?: readonly string[];
   readonly wrap: (command: Command) => Command | Promise<Command>;
   readonly isThere: () => Promise<boolean>;
 }
 
 /** Starts a process that outlives this one. @return what was started: the process itself, or who keeps it running */
-async function launch({ name, what, wrap, isThere }: Launch, platform: Platform): Promise<ProcessId | null> {
+async function launch(
+  { name, what, flags = [], wrap, isThere }: Launch,
+  platform: Platform,
+): Promise<ProcessId | null> {
   const directory = dataDirectory(name);
   const own = await keepProgram(name);
   const log = `${directory}/${layout.logs}/${what}.log`;
   using entries = new EntryFiles(own);
-  const command = await wrap(denoRun(own, [engineFlags], entries.of(what), directory));
+  const command = await wrap(denoRun(own, [engineFlags], entries.of(what), directory, ...flags));
   const child = spawnDetached(command, log);
   child.unref();
   const options = { timeoutMs: stretched(supervisorStartMs), intervalMs: 10 };

@@ -11,6 +11,7 @@ import { askStatus, failureDetails } from "./lifecycle.ts";
 import { memberProblems } from "../components/member_problems.ts";
 import { machineAnnotation } from "../machines/spec.ts";
 import { processesOf } from "../model/topology.ts";
+import { isStandby } from "../model/supervision.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { definitionOf } from "../model/components.ts";
 
@@ -25,6 +26,8 @@ export interface BringUpOptions {
   readonly waitMs: number;
   /** For a new cluster: keep what was made when it fails. An existing cluster is always kept. */
   readonly retain?: boolean;
+  /** For a new cluster: its standby schedulers and controller managers start after it is ready, and nobody waits for them. */
+  readonly defersStandbys?: boolean;
   readonly onProgress: (progress: Progress) => void;
 }
 
@@ -80,7 +83,9 @@ async function waitForComponents(
 ): Promise<void> {
   const announced = new Set<string>();
   const wanted = new Set(
-    processesOf(spec).filter((each) => definitionOf(each).wave !== "late").map(({ name }) => name),
+    processesOf(spec).filter((each) =>
+      definitionOf(each).wave !== "late" && !(options.defersStandbys && isStandby(each))
+    ).map(({ name }) => name),
   );
   for (let whileReady = 0;;) {
     const components = (await askStatus(spec.name, platform, { whileReady }))?.components ?? [];

@@ -19,6 +19,9 @@ const restartForgetMs = 10_000;
 /** A standby takes over first: restarting the former leader would compete with it for a core. */
 const takeoverMs = 400;
 
+/** Deferred standbys start this long after the other clients are ready: the rest of `up` takes about as long. */
+export const standbyDelayMs = 500;
+
 /** What a component says about itself. */
 export interface Report {
   readonly ready: boolean;
@@ -41,6 +44,8 @@ export interface InstanceState {
   isStopping: boolean;
   restarts: number;
   consecutiveFailures: number;
+  /** A standby that starts after the cluster is ready, and belongs to no wave. */
+  readonly isDeferred: boolean;
   /** Null until its wave is due. */
   firstStartedAt: number | null;
   startedAt: number;
@@ -48,9 +53,15 @@ export interface InstanceState {
   readyAfterMs: number | null;
 }
 
-export function initialState(instance: Instance): InstanceState {
+/** Whether a new cluster works without the instance: that of the first control plane will lead. */
+export function isStandby({ kind, number }: Instance): boolean {
+  return components[kind].lease !== undefined && number > 0;
+}
+
+export function initialState(instance: Instance, isDeferred = false): InstanceState {
   return {
     instance,
+    isDeferred,
     pid: null,
     isInherited: false,
     report: noReport,
@@ -139,11 +150,20 @@ export function needsRestart({ isStopping, pid }: InstanceState): boolean {
  * @param wave the index of the last wave to start; by default the first in which something is not ready
  */
 export function dueToStart(all: readonly InstanceState[], wave = firstUnreadyWave(all)): InstanceState[] {
-  return all.filter((each) => waveOf(each) <= wave && each.firstStartedAt === null && !each.isStopping);
+  return all.filter((each) => !each.isDeferred && waveOf(each) <= wave && awaitsFirstStart(each));
+}
+
+export function awaitsFirstStart({ firstStartedAt, isStopping }: InstanceState): boolean {
+  return firstStartedAt === null && !isStopping;
+}
+
+/** Whether the time of the deferred standbys has come. @param wave as for {@linkcode dueToStart} */
+export function areStandbysDue(all: readonly InstanceState[], wave = firstUnreadyWave(all)): boolean {
+  return wave > startWaves.indexOf("clients");
 }
 
 function firstUnreadyWave(all: readonly InstanceState[]): number {
-  return Math.min(...all.filter(({ report }) => !report.ready).map(waveOf));
+  return Math.min(...all.filter(({ report, isDeferred }) => !report.ready && !isDeferred).map(waveOf));
 }
 
 function waveOf({ instance }: InstanceState): number {

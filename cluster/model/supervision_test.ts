@@ -32,7 +32,7 @@ function instances(more: Partial<ClusterSpec> = {}) {
 }
 
 function cluster(more: Partial<ClusterSpec> = {}) {
-  const all = instances(more).map(initialState);
+  const all = instances(more).map((each) => initialState(each));
   return { all, get: (name: string) => all.find(({ instance }) => instance.name === name) ?? assert.fail(name) };
 }
 

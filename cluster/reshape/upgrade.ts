@@ -112,7 +112,9 @@ async function replaceSupervisor({ spec, platform, directory }: Reshaping): Prom
     inherited.every(({ process }) => process.pid !== pid)
   );
   await endProcesses(strays, endMs);
-  await launchSupervisor(spec, platform, (inherited.find(({ status }) => status.ready) ?? inherited[0])?.process);
+  await launchSupervisor(spec, platform, {
+    beside: (inherited.find(({ status }) => status.ready) ?? inherited[0])?.process,
+  });
   return components;
 }
 

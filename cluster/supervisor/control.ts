@@ -24,6 +24,8 @@ export interface ComponentStatus {
   readonly readyAfterMs: number | null;
   /** Its process is from before the last upgrade. */
   readonly inherited?: true;
+  /** A standby of a cluster that has just become ready without it: it will be ready in a moment. */
+  readonly imminent?: true;
 }
 
 /** What travels over the supervisor's socket, as JSON frames. */

@@ -1,9 +1,12 @@
 import type { Platform } from "../../platform/mod.ts";
 import { startWaves } from "../model/components.ts";
 import {
+  areStandbysDue,
+  awaitsFirstStart,
   dueToStart,
   initialState,
   type InstanceState,
+  isStandby,
   needsRestart,
   type Pace,
   reconcile,
@@ -12,6 +15,7 @@ import {
   recordReport,
   recordStart,
   type Report,
+  standbyDelayMs,
   stopBatches,
 } from "../model/supervision.ts";
 import type { Instance } from "../model/topology.ts";
@@ -46,16 +50,20 @@ export class InstancePool {
   readonly #host: Host;
   readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
   #byName = new Map<string, InstanceState>();
+  #areStandbysDue = false;
 
   constructor(host: Host, deps: Pick<Platform, "clock" | "timers" | "log">) {
     this.#host = host;
     this.#deps = deps;
   }
 
-  /** Takes over the processes that the previous supervisor reported, and starts the others in waves. */
-  start(wanted: readonly Instance[], inherited: readonly ComponentStatus[] = []): void {
+  /**
+   * Takes over the processes that the previous supervisor reported, and starts the others in waves.
+   * @param defersStandbys they start when the cluster is ready without them
+   */
+  start(wanted: readonly Instance[], inherited: readonly ComponentStatus[] = [], defersStandbys = false): void {
     for (const instance of wanted) {
-      const state = this.#add(instance);
+      const state = this.#add(instance, defersStandbys && isStandby(instance));
       const status = inherited.find(({ name }) => name === instance.name);
       if (typeof status?.pid === "number") recordInherited(state, status.pid, status, this.#deps.clock.monotonic());
     }
@@ -97,7 +105,7 @@ export class InstancePool {
   }
 
   statuses(): ComponentStatus[] {
-    return this.#all().map(statusOf);
+    return this.#all().map((state) => statusOf(state, this.#areStandbysDue));
   }
 
   report(report: Report & { readonly name: string; readonly pid: number }): void {
@@ -136,8 +144,8 @@ export class InstancePool {
     return [...this.#byName.values()];
   }
 
-  #add(instance: Instance): InstanceState {
-    const state = initialState(instance);
+  #add(instance: Instance, isDeferred = false): InstanceState {
+    const state = initialState(instance, isDeferred);
     this.#byName.set(instance.name, state);
     return state;
   }
@@ -145,6 +153,12 @@ export class InstancePool {
   /** @param wave the index of the last wave to start; by default the one that is due */
   #startWave(wave?: number): void {
     for (const state of dueToStart(this.#all(), wave)) this.#launch(state);
+    const deferred = this.#all().filter(({ isDeferred }) => isDeferred);
+    if (deferred.length === 0 || this.#areStandbysDue || !areStandbysDue(this.#all(), wave)) return;
+    this.#areStandbysDue = true;
+    this.#deps.timers.schedule(standbyDelayMs, () => {
+      for (const state of deferred.filter(awaitsFirstStart)) this.#launch(state);
+    });
   }
 
   #launch(state: InstanceState): void {
@@ -160,8 +174,9 @@ export class InstancePool {
   }
 }
 
-function statusOf(state: InstanceState): ComponentStatus {
+function statusOf(state: InstanceState, areStandbysDue: boolean): ComponentStatus {
   const { instance, pid, report: { ready, role, detail }, isStopping } = state;
+  const isComing = state.isDeferred && state.readyAfterMs === null && state.restarts === 0 && !isStopping;
   return {
     name: instance.name,
     kind: instance.kind,
@@ -169,11 +184,12 @@ function statusOf(state: InstanceState): ComponentStatus {
     pid,
     address: instance.address,
     role,
-    detail,
+    detail: isComing ? "a standby: starts once the cluster is ready" : detail,
     ready,
     state: isStopping ? "stopped" : pid === null ? "waiting" : ready ? "ready" : "starting",
     restarts: state.restarts,
     readyAfterMs: state.readyAfterMs,
     ...(state.isInherited ? { inherited: true } : {}),
+    ...(isComing && areStandbysDue ? { imminent: true } : {}),
   };
 }

@@ -48,9 +48,9 @@ export class ProcessHost {
     }, deps);
   }
 
-  start(wanted: readonly Instance[], inherited: readonly Inherited[]): void {
+  start(wanted: readonly Instance[], inherited: readonly Inherited[], defersStandbys: boolean): void {
     for (const { status, process } of inherited) this.#watch(status.name, process, true);
-    this.pool.start(wanted, inherited.map(({ status }) => status));
+    this.pool.start(wanted, inherited.map(({ status }) => status), defersStandbys);
     for (const { status, process } of inherited) this.#pollExit(status.name, process);
   }
 

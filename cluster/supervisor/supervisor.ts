@@ -23,6 +23,8 @@ export interface SupervisorConfig extends ProcessHostConfig {
   readonly wanted: () => readonly Instance[];
   /** The processes that the previous supervisor started. */
   readonly inherited?: readonly Inherited[];
+  /** Standbys start when the cluster is ready without them. */
+  readonly defersStandbys?: boolean;
   /** Cleans up after instances that are no longer wanted. */
   readonly cleanUp?: () => Promise<void>;
   /** Brings the paths to other clusters' pods up to date. */
@@ -108,7 +110,7 @@ export function startSupervisor(
       },
     }, deps);
     listener = await network.frames.listen(`unix:${layout.control}`, {}, accept);
-    host.start(config.wanted(), config.inherited ?? []);
+    host.start(config.wanted(), config.inherited ?? [], config.defersStandbys === true);
     every(logCheckMs, () => host.truncateLargeLogs());
     every(heartbeatMs, () => host.checkHealth());
   }
