@@ -17,6 +17,9 @@ import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { components } from "../model/components.ts";
 import { clientsStartMs } from "../model/supervision.ts";
 
+/** A process that runs all components needs some percent of a core at rest. */
+const hostBusyShare = 0.15;
+
 /** What a live host gives to an instance. Entry files add what only a real machine has to the shared `wiring/`. */
 export type Entry = InstanceContext;
 
@@ -70,7 +73,8 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   send();
   // A member is never paused on purpose: its leader would be missed.
   if (!definition.isRaftMember) {
-    forgetStart(platform.timers, definition.wave === "servers" ? clientsStartMs(processesOf(spec)) : 0);
+    const othersStartMs = definition.wave === "servers" ? clientsStartMs(processesOf(spec)) : 0;
+    forgetStart(platform.timers, { othersStartMs, ...definition.per === "host" && { busyShare: hostBusyShare } });
   }
 }
 

@@ -119,7 +119,7 @@ async function renewalOf({ joined }: ClusterSpec): Promise<typeof renewCertifica
 const backups = new AbortController();
 void (await import("../backup/schedule.ts")).runBackupSchedule(readOwnSpec, backups.signal, platform);
 
-forgetStart(platform.timers, clientsStartMs(processesOf(spec)));
+forgetStart(platform.timers, { othersStartMs: clientsStartMs(processesOf(spec)) });
 let ending = false;
 onSignals(() => {
   if (ending) return;

@@ -2,6 +2,7 @@ import { invariant } from "../../base/assert.ts";
 import { closeFlushMs, maxCoalescedFrameBytes, maxFrameBytes } from "../limits.ts";
 import { type Address, type FrameConnection, NetworkError, type PeerIdentity } from "../mod.ts";
 import { FramePacker, FrameReader } from "./framing.ts";
+import { nodeProcess } from "./node_process.ts";
 import type { Wire } from "./wire.ts";
 
 export interface FrameConnectionOptions {
@@ -9,11 +10,6 @@ export interface FrameConnectionOptions {
   readonly remote: Address;
   /** Called before the connection's own `onClose`. */
   readonly onClosed?: () => void;
-}
-
-/** From a microtask, it runs after all others. By the global: importing `node:process` would slow every process's start. */
-function nextTick(callback: () => void): void {
-  (globalThis as unknown as { process: { nextTick(callback: () => void): void } }).process.nextTick(callback);
 }
 
 /** Frames over a wire. What is sent together leaves together, in the next microtask. */
@@ -58,7 +54,8 @@ export class WireFrameConnection implements FrameConnection {
     if (!mayWait) return this.#flushSoon();
     if (this.#flushing || this.#waiting) return;
     this.#waiting = true;
-    nextTick(() => {
+    // From a microtask, it runs after all others.
+    nodeProcess().nextTick(() => {
       this.#waiting = false;
       this.#flushSoon();
     });

@@ -1,15 +1,23 @@
 import type { Timers } from "../mod.ts";
+import { nodeProcess } from "./node_process.ts";
 
 /** Until then what a start sets off has mostly been done. */
 const settledMs = 2_500;
-/** A process counts as busy if it uses more than `busyCpuMs` of CPU time in this. */
-const windowMs = 500;
-const busyCpuMs = 75;
+const windowMs = 1_000;
 
-/** By the global: importing `node:process` would slow every process's start. */
+export interface ForgetStartOptions {
+  /** How long the process will go on helping others to start. */
+  readonly othersStartMs?: number;
+  /**
+   * The share of a core from which it counts as busy. The default is low: on a saturated machine a process with much to do
+   * gets a tenth of a core, and an apiserver that serves 30 requests a second needs no more.
+   */
+  readonly busyShare?: number;
+  readonly cpuMs?: () => number;
+}
+
 function ownCpuMs(): number {
-  const { process } = globalThis as unknown as { process: { cpuUsage(): { user: number; system: number } } };
-  const { user, system } = process.cpuUsage();
+  const { user, system } = nodeProcess().cpuUsage();
   return (user + system) / 1000;
 }
 
@@ -18,15 +26,15 @@ function ownCpuMs(): number {
  * for a process that waits makes nothing new that would bring a collection about. Takes 10 to 80 ms, once; does nothing
  * in an engine that was started without `--expose-gc`. A busy process waits until it is idle: the collection would hold up
  * its requests for 200 ms, and discard the code that it is running.
- * @param othersStartMs how long it will go on helping other processes to start
  */
-export function forgetStart(timers: Timers, othersStartMs = 0, cpuMs: () => number = ownCpuMs): void {
+export function forgetStart(timers: Timers, options: ForgetStartOptions = {}): void {
+  const { othersStartMs = 0, busyShare = 0.025, cpuMs = ownCpuMs } = options;
   const collect: unknown = Reflect.get(globalThis, "gc");
   if (typeof collect !== "function") return;
   timers.schedule(othersStartMs + settledMs - windowMs, () => {
     const before = cpuMs();
     timers.schedule(windowMs, () => {
-      if (cpuMs() - before > busyCpuMs) forgetStart(timers, 0, cpuMs);
+      if (cpuMs() - before > busyShare * windowMs) forgetStart(timers, { busyShare, cpuMs });
       else collect({ type: "major", flavor: "last-resort" });
     });
   });

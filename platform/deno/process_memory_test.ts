@@ -12,7 +12,8 @@ Deno.test("forgetStart() collects once, when the process is idle; an engine that
     assert.equal(time.pending, 0);
     Reflect.set(globalThis, "gc", (options: unknown) => void calls.push(options));
     let [cpuMs, isBusy] = [0, true];
-    forgetStart(time, 0, () => cpuMs += isBusy ? 200 : 10);
+    // A process on a saturated machine gets little CPU time, however much it has to do.
+    forgetStart(time, { cpuMs: () => cpuMs += isBusy ? 40 : 10 });
     await time.advance(10_000);
     assert.deepEqual(calls, []);
     isBusy = false;
