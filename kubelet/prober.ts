@@ -20,6 +20,8 @@ interface Probed {
   readonly spec: Readonly<Container>;
   readonly probes: ProbeState[];
   readonly timers: Set<Timer>;
+  /** The readiness probe, if it is due and waits for the startup probe to pass. */
+  held?: ProbeState;
 }
 
 /** The probes of one pod. Time passes here; what a result means is decided in `core/probes.ts`. */
@@ -123,6 +125,7 @@ export class Prober {
     const { clock, semaphore } = this.#deps;
     const startup = probed.probes.find((each) => each.kind === "startup");
     if (!mayRun(probe, startup?.result ?? true)) {
+      if (probe.kind === "readiness") return void (probed.held = probe);
       // Waits for the startup probe: look again when that may have changed.
       probe.nextAtMs = clock.now() + Math.min(probe.periodMs, startup?.periodMs ?? probe.periodMs);
       return this.#arm(probed, probe);
@@ -134,6 +137,7 @@ export class Prober {
     }
     const changed = recordProbe(probe, outcome.ok, clock.now());
     this.#arm(probed, probe);
+    if (probe === startup && probe.result && probed.held !== undefined) this.#arm(probed, probed.held);
     if (changed) this.#onChange();
   }
 
