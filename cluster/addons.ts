@@ -12,6 +12,7 @@ import { addOnList, defaultClass } from "./addon_list.ts";
 import { usageError } from "./errors.ts";
 import { type AddOn, addOns } from "./model/add_ons.ts";
 import { authorityDays } from "./model/limits.ts";
+import { ownBundle } from "./own_bundle.ts";
 import { ownProgram } from "./program.ts";
 import type { ClusterSpec } from "./model/spec.ts";
 import type { WorkerRuntime } from "./model/runtimes.ts";
@@ -24,6 +25,7 @@ export const addOnPrograms: readonly Program[] = addOns.flatMap((name) => {
   return program === undefined ? [] : [{
     repository: `sauropod.dev/${name}`,
     module: ownProgram.file(`cluster/entry/${name}.ts`),
+    bundle: ownBundle === null ? undefined : `${ownBundle}/${name}.bundle.js`,
     // With Deno's own datagrams UDP costs half as much.
     flags: ["--unstable-net", `--v8-flags=--expose-gc,${program.v8Flags}`, ...program.writes ? ["--allow-write"] : []],
     sources: ["addons", "api", "base", "client", "cluster/entry", "platform"].map(ownProgram.file),

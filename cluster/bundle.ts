@@ -12,10 +12,15 @@ import { holdBundle, ownBundle } from "./own_bundle.ts";
 import type { Program } from "./program.ts";
 import { type ComponentDefinition, componentKinds, components, entryOf } from "./model/components.ts";
 
-/** A host is bundled separately: it imports the other entries, which would become chunks that start nothing. */
-const groups: readonly (readonly string[])[] = [
-  ["supervisor", ...bundledEntries(({ per }) => per !== "host")],
-  ["up", ...bundledEntries(({ per }) => per === "host")],
+/** Writes a part of a bundle into its directory. False: the bundler failed. */
+type Part = (program: Program, into: string) => Promise<boolean>;
+
+const parts: readonly Part[] = [
+  (program, into) => bundle(program, ["supervisor", ...bundledEntries(({ per }) => per !== "host")], into),
+  // A host is bundled separately: it imports the other entries, which would become chunks that start nothing.
+  (program, into) => bundle(program, ["up", ...bundledEntries(({ per }) => per === "host")], into),
+  // Nearly every cluster runs DNS, and its kubelets would each bundle it after every `up`.
+  (program, into) => runBundler(program, [`--output=${into}/dns.bundle.js`], ["dns"]),
 ];
 /** The bundler cannot read `import source`: these are laid beside what it makes. */
 const copied = ["score_module.js", "score.wasm"];
@@ -33,7 +38,7 @@ function bundledEntries(test: (definition: ComponentDefinition) => boolean): str
 
 /** Makes the bundle of today's sources unless it is there. False: there is none, for whatever reason. */
 export function makeBundle(program: Program): Promise<boolean> {
-  return makeNamedBundle(program, "", groups);
+  return makeNamedBundle(program, "", parts);
 }
 
 /** The file that `cluster/entry/NAME.ts` is in the bundle of today's sources; null where there is no such bundle. */
@@ -47,13 +52,14 @@ export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
 /** The directory with the bundle of {@linkcode envtestEntries}, which stays until this is disposed of. Null: the sources have to be run. */
 export async function holdEnvtestBundle(program: Program): Promise<Disposable & { directory: string } | null> {
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
-  const directory = await makeNamedBundle(program, "-envtest", [envtestEntries]) ? bundleOf(program, "-envtest") : null;
+  const isMade = await makeNamedBundle(program, "-envtest", [(program, into) => bundle(program, envtestEntries, into)]);
+  const directory = isMade ? bundleOf(program, "-envtest") : null;
   if (directory === null || !exists(directory)) return null;
   const handle = holdBundle(directory);
   return { directory, [Symbol.dispose]: () => handle.close() };
 }
 
-async function makeNamedBundle(program: Program, suffix: string, entries: typeof groups): Promise<boolean> {
+async function makeNamedBundle(program: Program, suffix: string, itsParts: readonly Part[]): Promise<boolean> {
   const target = bundleOf(program, suffix);
   if (target === null) return false;
   if (exists(target)) return true;
@@ -63,7 +69,7 @@ async function makeNamedBundle(program: Program, suffix: string, entries: typeof
   try {
     await Deno.mkdir(unfinished, { recursive: true });
     removeUnused(program.file(cache));
-    const made = await Promise.all(entries.map((group) => bundle(program, group, unfinished)));
+    const made = await Promise.all(itsParts.map((make) => make(program, unfinished)));
     if (made.every(Boolean) && bundleOf(program, suffix) === target) await Deno.rename(unfinished, target);
   } catch {
     // A checkout that cannot be written to, or another `up` was faster.
@@ -75,8 +81,11 @@ async function makeNamedBundle(program: Program, suffix: string, entries: typeof
 /** Bundles `cluster/entry/NAME.ts` for each name into an existing directory. False: the bundler failed. */
 export async function bundle(program: Program, entries: readonly string[], into: string): Promise<boolean> {
   for (const name of copied) await Deno.copyFile(program.file(`asm/${name}`), `${into}/${name}`);
-  const flags = ["--quiet", "--code-splitting", `--external=./${copied[0]}`, `--outdir=${into}`];
-  const args = ["bundle", ...flags, ...entries.map((name) => `cluster/entry/${name}.ts`)];
+  return await runBundler(program, ["--code-splitting", `--external=./${copied[0]}`, `--outdir=${into}`], entries);
+}
+
+async function runBundler(program: Program, flags: readonly string[], entries: readonly string[]): Promise<boolean> {
+  const args = ["bundle", "--quiet", ...flags, ...entries.map((name) => `cluster/entry/${name}.ts`)];
   return (await outputWithin("the bundler", downloadMs, program.deno, { args, cwd: program.file(""), stdin: "null" }))
     .success;
 }

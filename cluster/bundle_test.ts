@@ -39,6 +39,7 @@ Deno.test("a bundle is run while its sources are unchanged, and kept while someb
   using supervisor = new EntryFiles(program);
   const held = supervisor.of("store");
   assert.equal(findBundled(program, "store"), held);
+  assert.match(Deno.readTextFileSync(held.replace("store.js", "dns.bundle.js")), /"one"/);
 
   program.say('"two"');
   assert.equal(started(program), "two from the sources");

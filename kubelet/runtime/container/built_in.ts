@@ -72,7 +72,7 @@ export class BuiltInRoots {
     if (module === undefined) return { root: { kind: "host" }, mounts: [deno] };
     const [libraries, program] = await Promise.all([
       this.#once("", () => this.#prepareDeno()),
-      this.#once(module, () => this.#prepareProgram(module, image.sources ?? [])),
+      this.#once(module, () => this.#prepareProgram(module, image)),
     ]);
     const mounts = [deno, ...program];
     if (image.hasHostPrograms) return { root: { kind: "host" }, mounts };
@@ -112,7 +112,7 @@ export class BuiltInRoots {
   }
 
   /** Running containers keep the file that they have mounted when it is replaced. */
-  async #prepareProgram(module: string, sources: readonly string[]): Promise<MountSpec[]> {
+  async #prepareProgram(module: string, { sources = [], bundle }: BuiltInImage): Promise<MountSpec[]> {
     const { disk, log } = this.#deps;
     const name = module.slice(module.lastIndexOf("/") + 1);
     const directory = `${this.#config.directory}/programs`;
@@ -128,7 +128,7 @@ export class BuiltInRoots {
       await replaceFile(disk, `${directory}/${name}`, await disk.readFile(module), 0o644);
       return await install(importOf(`${home}/${name}`), readOnlyMount(`${directory}/${name}`, `${home}/${name}`, true));
     }
-    const packaged = module.replace(/\.[jt]s$/, ".bundle.js");
+    const packaged = bundle ?? module.replace(/\.[jt]s$/, ".bundle.js");
     if (await disk.stat(packaged) !== null) return await install(await disk.readFile(packaged));
     const { code, stdout, stderr } = await this.#runDeno(
       ["bundle", "--quiet", "--no-check", module],

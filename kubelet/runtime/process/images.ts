@@ -11,6 +11,8 @@ export interface BuiltInImage {
   readonly env: Readonly<Record<string, string>>;
   /** Directories that the module imports from; absent: it imports nothing. */
   readonly sources?: readonly string[];
+  /** As in {@linkcode Program}. */
+  readonly bundle?: string | undefined;
   /** In a container it has the host's programs, a shell among them. */
   readonly hasHostPrograms?: boolean;
 }
@@ -24,6 +26,8 @@ export interface Program {
   readonly flags: readonly string[];
   /** Directories that hold what the module imports. */
   readonly sources: readonly string[];
+  /** Where the module may have been bundled with its imports. The default is `NAME.bundle.js` beside it. */
+  readonly bundle?: string | undefined;
 }
 
 export interface ImageHost {
@@ -86,6 +90,7 @@ function programImage(repository: string, host: ImageHost, env: BuiltInImage["en
     entrypoint: [host.denoPath, ...denoFlags, ...program.flags, ...allowed, program.module],
     env,
     sources: program.sources,
+    bundle: program.bundle,
   };
 }
 
