@@ -4,8 +4,9 @@
  * Not measured: reading the API, the queue, binding, and writing changed columns (one node here, as after each bind).
  * Input: seeded random clusters of 100, 1,000 and 5,000 nodes with five pods each, 64 different pods in turn;
  * `alike` is WASM with the same pod again and again.
- * Two more rows time a whole decision: `decide` adds the choice and the record of the best nodes to `wasm`; `preempt` finds
- * the victims for a pod that fits nowhere, on full nodes with four pods each.
+ * Three more rows time a whole decision: `decide` adds the choice and the record of the best nodes to `wasm`; `preempt` finds
+ * the victims for a pod that fits nowhere, on full nodes with four pods each; `wave` does so while half of the nodes
+ * are taken by nominated pods.
  * Each way's results (reasons, scores, winner) are hashed and compared.
  *
  *     deno run -A bench/score_bench.ts [--json] [--quick]
@@ -26,7 +27,7 @@ const seed = 42;
 
 export interface ScoreResult {
   readonly nodes: number;
-  readonly way: "wasm" | "alike" | "twin" | "plugins" | "decide" | "preempt";
+  readonly way: "wasm" | "alike" | "twin" | "plugins" | "decide" | "preempt" | "wave";
   /** Median, smallest and largest of the rounds, microseconds a pod. */
   readonly microseconds: number;
   readonly microsecondsMin: number;
@@ -100,17 +101,24 @@ function measure(way: ScoreResult["way"], evaluator: Evaluator, count: number, q
   return { nodes: count, way, ...times, hash };
 }
 
-/** The victims are put back at once, so that the cluster stays full. The hash is of their names. */
-function measurePreemption(count: number, quick: boolean): ScoreResult {
+/**
+ * The victims are put back at once, so that the cluster stays full. The hash is of their names.
+ * @param way `wave`: in the middle of many preemptions, when every other node has been cleared for a nominated pod
+ */
+function measurePreemption(way: "preempt" | "wave", count: number, quick: boolean): ScoreResult {
+  const urgentPod = (name: string) =>
+    podInfo(pod(name, { requests: { cpu: "3", memory: "500Mi" }, spec: { priority: 10 } }));
   const snapshot = new Snapshot();
   for (let i = 0; i < count; i++) {
     snapshot.setNode(node(`node-${i}`, { allocatable: { cpu: "4", memory: "32Gi" } }));
-    for (let j = 0; j < 4; j++) {
+    const isTaken = way === "wave" && i % 2 === 0;
+    if (isTaken) snapshot.nominations.set({ pod: urgentPod(`nominated-${i}`), node: `node-${i}`, victims: [] });
+    for (let j = 0; j < (isTaken ? 1 : 4); j++) {
       snapshot.setPod(podInfo(pod(`pod-${i}-${j}`, { requests: { cpu: "900m", memory: "500Mi" } })), `node-${i}`);
     }
   }
   const deps = { evaluator: hotEvaluator(defaultProfile), random: prng(seed) };
-  const urgent = podInfo(pod("urgent", { requests: { cpu: "3", memory: "500Mi" }, spec: { priority: 10 } }));
+  const urgent = urgentPod("urgent");
   const names: string[] = [];
   const times = time(quick ? 4 : 50, quick, () => {
     const decision = decide(snapshot, urgent, deps, { explain: maxDecisionNodes });
@@ -120,7 +128,7 @@ function measurePreemption(count: number, quick: boolean): ScoreResult {
       names.push(victim.name);
     }
   });
-  return { nodes: count, way: "preempt", ...times, hash: crc32c(new TextEncoder().encode(names.join())) };
+  return { nodes: count, way, ...times, hash: crc32c(new TextEncoder().encode(names.join())) };
 }
 
 function time(podsPerRound: number, quick: boolean, onePod: (i: number) => void) {
@@ -150,7 +158,11 @@ export function run(options: { readonly quick: boolean }): ScoreResult[] {
     for (const { way, hash } of ways) {
       if (hash !== ways[0]?.hash) throw new Error(`${way} disagrees with wasm at ${count} nodes: ${hash}`);
     }
-    results.push(...ways, measurePreemption(count, options.quick));
+    results.push(
+      ...ways,
+      measurePreemption("preempt", count, options.quick),
+      measurePreemption("wave", count, options.quick),
+    );
   }
   return results;
 }

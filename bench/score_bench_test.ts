@@ -3,6 +3,6 @@ import { run } from "./score_bench.ts";
 
 Deno.test("score_bench's ways agree on every result", () => {
   const results = run({ quick: true });
-  assert.equal(results.length, 12);
+  assert.equal(results.length, 14);
   for (const { microseconds } of results) assert.ok(microseconds > 0);
 });

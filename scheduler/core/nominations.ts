@@ -14,6 +14,11 @@ const nobody: readonly PodInfo[] = [];
 export class Nominations {
   readonly #byPod = new Map<string, Nomination>();
   readonly #byNode = new Map<string, readonly PodInfo[]>();
+  readonly #onChange: (node: string) => void;
+
+  constructor(onChange: (node: string) => void) {
+    this.#onChange = onChange;
+  }
 
   get size(): number {
     return this.#byPod.size;
@@ -37,6 +42,7 @@ export class Nominations {
     this.delete(pod.uid);
     this.#byPod.set(pod.uid, nomination);
     this.#byNode.set(node, [...this.on(node), pod]);
+    this.#onChange(node);
   }
 
   /** @returns what it was */
@@ -47,6 +53,7 @@ export class Nominations {
     const others = this.on(nomination.node).filter((pod) => pod.uid !== uid);
     if (others.length === 0) this.#byNode.delete(nomination.node);
     else this.#byNode.set(nomination.node, others);
+    this.#onChange(nomination.node);
     return nomination;
   }
 }

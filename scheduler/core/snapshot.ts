@@ -2,6 +2,7 @@ import { invariant, must } from "../../base/assert.ts";
 import type { ContainerImage, Node } from "../../api/gen/types.ts";
 import { adjust, TopologyCounts } from "./topology_counts.ts";
 import { account, allocatableOf, type NodeInfo, nodeInfo, type PodInfo } from "./node_info.ts";
+import { Headroom, type ReadHeadroom } from "./headroom.ts";
 import { Nominations } from "./nominations.ts";
 import { PodGroups } from "./pod_groups.ts";
 import { emptyListers, type Listers } from "./listers.ts";
@@ -35,7 +36,11 @@ export class Snapshot {
   #isSorted = true;
 
   readonly topologyCounts: TopologyCounts = new TopologyCounts(this.#nodes);
-  readonly nominations: Nominations = new Nominations();
+  readonly nominations: Nominations = new Nominations((name) => {
+    const node = this.#byName.get(name);
+    if (node !== undefined) this.#headroom.forget(node.index);
+  });
+  readonly #headroom = new Headroom(this.#nodes, this.nominations);
   readonly groups: PodGroups = new PodGroups();
   readonly listers: Listers;
 
@@ -87,6 +92,11 @@ export class Snapshot {
   hasBelow(priority: number): boolean {
     for (const [other, count] of this.#priorities) if (other < priority && count > 0) return true;
     return false;
+  }
+
+  /** What the nodes have left for the pod, beside those that are nominated to them. */
+  headroomOf(pod: PodInfo): ReadHeadroom {
+    return this.#headroom.of(pod, this.node(this.nominations.of(pod.uid)?.node ?? ""));
   }
 
   /** Indexes whose numbers changed since this consumer's last call; indexes beyond the nodes are gone. */
@@ -229,6 +239,7 @@ export class Snapshot {
 
   #touch(node: NodeInfo): void {
     this.#version++;
+    this.#headroom.forget(node.index);
     for (const dirty of this.#dirty.values()) dirty.add(node.index);
   }
 }

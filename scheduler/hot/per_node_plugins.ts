@@ -1,9 +1,10 @@
 import { resultWords, type ScoreEngine } from "../../asm/mod.ts";
 import { FilterRunner } from "../core/filter_runner.ts";
+import { headroom } from "../core/headroom.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
 import { type ListedFilter, type ListedScore, outsideCode, type Profile } from "../core/profile.ts";
 import type { Snapshot } from "../core/snapshot.ts";
-import { bitsAmong, reasonBits } from "../plugins/shortages.ts";
+import { bitsAmongNominated, reasonBits } from "../plugins/shortages.ts";
 
 /** A node's weighted score by one plugin. */
 export type Share = (node: NodeInfo) => number;
@@ -48,14 +49,12 @@ export class PerNodePlugins {
     if (nominations.size > 0) {
       wasAsked = true;
       const filterRunner = new FilterRunner(this.#profile, snapshot, pod);
-      for (const node of nodes) {
-        if (reasons[node.index] !== 0) continue;
-        const before = nominations.before(pod, node.name);
-        // In a wave of preemptions most nodes are taken by nominated pods; a sum shows that at a tenth of the filters' cost.
-        if (before.length > 0) {
-          reasons[node.index] = (isFitFirst && bitsAmong(before, pod, node)) || filterRunner.code(node);
-        }
-      }
+      const read = snapshot.headroomOf(pod);
+      nodes.forEach((node, index) => {
+        if (reasons[index] !== 0 || read(index, headroom.nominated) === 0) return;
+        // Mostly the sums show that the node is taken, and no filter has to be asked.
+        reasons[index] = (isFitFirst && bitsAmongNominated(pod, read, index)) || filterRunner.code(node);
+      });
     }
     if (wasAsked) sumUp(nodes.length, engine, slot);
     return wasAsked;

@@ -3,6 +3,7 @@ import { podCondition } from "../../api/pods.ts";
 import { must } from "../../base/assert.ts";
 import { adjust } from "../core/topology_counts.ts";
 import { noneAvailable } from "../core/diagnosis.ts";
+import { headroom } from "../core/headroom.ts";
 import { type NodeInfo, type PodInfo, podsByImportance } from "../core/node_info.ts";
 import {
   type FailedAttempt,
@@ -61,9 +62,14 @@ function whyNot({ filterRunner, evaluation }: FailedAttempt): string | null {
 function search({ filterRunner, evaluation, random }: FailedAttempt, args: DefaultPreemptionArgs): PostFilterResult {
   const { minCandidateNodesPercentage = 10, minCandidateNodesAbsolute = 100 } = args;
   const { pod, snapshot } = filterRunner;
-  const hopeful = snapshot.nodes.filter((node, index) =>
-    evaluation.isPreemptible(index) ?? filterRunner.isPreemptible(evaluation.reason(index), node)
-  );
+  const nodeAt = (index: number) => must(snapshot.nodes[index], "the nodes are dense");
+  // By index, because most nodes' objects are never needed, and each is a cache miss.
+  const hopeful: number[] = [];
+  for (let index = 0; index < snapshot.nodes.length; index++) {
+    const isHopeful = evaluation.isPreemptible(index) ??
+      filterRunner.isPreemptible(evaluation.reason(index), nodeAt(index));
+    if (isHopeful) hopeful.push(index);
+  }
   const reasons = new Map<string, number>();
   adjust(reasons, notHelpful, snapshot.nodes.length - hopeful.length);
   let best: Candidate | null = null;
@@ -72,37 +78,40 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
     let wanted = Math.max(Math.floor(hopeful.length * minCandidateNodesPercentage / 100), minCandidateNodesAbsolute);
     const first = random.int(hopeful.length);
     const sums = new TrialBySums();
+    const isTooSmall = tooSmallFor(filterRunner);
+    const tally = (texts: readonly string[]) => texts.forEach((text) => adjust(reasons, text, 1));
+    const unasked: number[] = [];
     for (let i = 0; i < hopeful.length; i++) {
-      const node = must(hopeful[(first + i) % hopeful.length], "the index is in range");
-      // Why the others will not do only matters while none does.
-      const needsWords = best === null;
-      const bySums = filterRunner.dependsOnlyOnSums(evaluation.reason(node.index), node);
-      if (!needsWords && !bySums && isTooSmall(filterRunner, node)) continue;
-      let found = selectVictims(filterRunner, node, bySums ? sums : null);
-      if (needsWords && found === unexplained) found = selectVictims(filterRunner, node, null);
+      const index = must(hopeful[(first + i) % hopeful.length], "the index is in range");
+      const found = isTooSmall(index) ? unexplained : selectVictims(
+        filterRunner,
+        nodeAt(index),
+        filterRunner.dependsOnlyOnSums(evaluation.reason(index), nodeAt(index)) ? sums : null,
+      );
       if (!("victims" in found)) {
-        for (const text of found) adjust(reasons, text, 1);
+        if (found === unexplained) unasked.push(index);
+        else tally(found);
         continue;
       }
       if (best === null || isMilder(found, best)) best = found;
       if (--wanted <= 0 && best.harm[0] === 0) break;
+    }
+    // Why these will not do only matters if none does.
+    for (const index of best === null ? unasked : []) {
+      const found = selectVictims(filterRunner, nodeAt(index), null);
+      if (!("victims" in found)) tally(found);
     }
   }
   if (best !== null) return { kind: "preempt", node: best.node.name, victims: best.victims };
   return { kind: "none", message: `preemption: ${noneAvailable(snapshot.nodes.length, reasons)}` };
 }
 
-/** Whether the remaining and the nominated pods leave too little: known without asking the filters. */
-function isTooSmall({ pod, snapshot }: PodFilters, node: NodeInfo): boolean {
-  let { cpu, memory } = node.allocatable;
-  const subtract = ({ priority, request }: PodInfo) => {
-    if (priority < pod.priority) return;
-    cpu -= request.cpu;
-    memory -= request.memory;
-  };
-  node.pods.forEach(subtract);
-  snapshot.nominations.before(pod, node.name).forEach(subtract);
-  return pod.request.cpu > Math.max(cpu, 0) || pod.request.memory > Math.max(memory, 0);
+/** Whether the remaining and the nominated pods leave too little of a node: known without asking the filters. */
+function tooSmallFor({ pod, snapshot }: PodFilters): (index: number) => boolean {
+  const { cpu, memory } = pod.request;
+  const read = snapshot.headroomOf(pod);
+  return (index) =>
+    cpu > Math.max(read(index, headroom.mostCpu), 0) || memory > Math.max(read(index, headroom.mostMemory), 0);
 }
 
 /** A node from which pods are taken, and to which they are returned, to see whether the pod would fit. */

@@ -1,3 +1,4 @@
+import { headroom, type ReadHeadroom } from "../core/headroom.ts";
 import type { NodeInfo, PodInfo, Resources } from "../core/node_info.ts";
 
 const tooManyPods = "Too many pods";
@@ -41,25 +42,29 @@ function extendedBit(index: number): number {
 }
 
 export function fitBits(pod: PodInfo, node: NodeInfo): number {
-  return plainBits([], pod, node) | extendedBits(pod, node);
+  const { allocatable: { cpu, memory, ephemeral, pods }, used } = node;
+  return plainBits(pod, pods - node.pods.size, cpu - used.cpu, memory - used.memory, ephemeral - used.ephemeral) |
+    extendedBits(pod, node);
 }
 
-/** The same if `others` were on the node too; 0 also for a pod with extended resources, which are not added up. */
-export function bitsAmong(others: readonly PodInfo[], pod: PodInfo, node: NodeInfo): number {
-  return pod.request.extended.length === 0 ? plainBits(others, pod, node) : 0;
+/** The same if the nominated pods were on the node too; 0 also for a pod with extended resources, which are not added up. */
+export function bitsAmongNominated(pod: PodInfo, read: ReadHeadroom, index: number): number {
+  if (pod.request.extended.length > 0) return 0;
+  return plainBits(
+    pod,
+    read(index, headroom.freePods),
+    read(index, headroom.freeCpu),
+    read(index, headroom.freeMemory),
+    read(index, headroom.freeEphemeral),
+  );
 }
 
-function plainBits(others: readonly PodInfo[], { request }: PodInfo, { allocatable, used, pods }: NodeInfo): number {
-  let { cpu, memory, ephemeral } = used;
-  for (const other of others) {
-    cpu += other.request.cpu;
-    memory += other.request.memory;
-    ephemeral += other.request.ephemeral;
-  }
-  let bits = pods.size + others.length + 1 > allocatable.pods ? reasonBits.pods : 0;
-  if (request.cpu > 0 && request.cpu > allocatable.cpu - cpu) bits |= reasonBits.cpu;
-  if (request.memory > 0 && request.memory > allocatable.memory - memory) bits |= reasonBits.memory;
-  if (request.ephemeral > 0 && request.ephemeral > allocatable.ephemeral - ephemeral) bits |= reasonBits.ephemeral;
+/** The numbers are what the node has free. */
+function plainBits({ request }: PodInfo, pods: number, cpu: number, memory: number, ephemeral: number): number {
+  let bits = pods < 1 ? reasonBits.pods : 0;
+  if (request.cpu > 0 && request.cpu > cpu) bits |= reasonBits.cpu;
+  if (request.memory > 0 && request.memory > memory) bits |= reasonBits.memory;
+  if (request.ephemeral > 0 && request.ephemeral > ephemeral) bits |= reasonBits.ephemeral;
   return bits;
 }
 

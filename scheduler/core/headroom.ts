@@ -1,0 +1,89 @@
+import { must } from "../../base/assert.ts";
+import type { NodeInfo, PodInfo } from "./node_info.ts";
+import type { Nominations } from "./nominations.ts";
+
+/** What {@linkcode Headroom} knows of a node. */
+export const headroom = {
+  /** How many nominated pods come before the pod. */
+  nominated: 1,
+  // What is free once those have arrived.
+  freeCpu: 2,
+  freeMemory: 3,
+  freeEphemeral: 4,
+  freePods: 5,
+  // What would be free if all pods of a lower priority were preempted, too.
+  mostCpu: 6,
+  mostMemory: 7,
+} as const;
+type HeadroomField = typeof headroom[keyof typeof headroom];
+/** Reads one number about the node with that index. */
+export type ReadHeadroom = (index: number, field: HeadroomField) => number;
+
+/** One cache line. The first number says whether the others are current. */
+const stride = 8;
+
+/**
+ * What each node has left for pods of one priority, kept until the node or its nominations change. In a wave of preemptions
+ * most nodes are taken by nominated pods, and every cycle would add them all up again.
+ */
+export class Headroom {
+  readonly #nodes: readonly NodeInfo[];
+  readonly #nominations: Nominations;
+  #values = new Float64Array(0);
+  #priority = NaN;
+
+  constructor(nodes: readonly NodeInfo[], nominations: Nominations) {
+    this.#nodes = nodes;
+    this.#nominations = nominations;
+  }
+
+  forget(index: number): void {
+    if (index * stride < this.#values.length) this.#values[index * stride] = 0;
+  }
+
+  /**
+   * The result serves one cycle, and must not be called while a pod is supposed to have come or gone.
+   * @param own the node that the pod itself is nominated to
+   */
+  of(pod: PodInfo, own: NodeInfo | undefined): ReadHeadroom {
+    if (this.#values.length < this.#nodes.length * stride) {
+      this.#values = new Float64Array(this.#nodes.length * stride * 2);
+    } else if (pod.priority !== this.#priority) this.#values.fill(0);
+    this.#priority = pod.priority;
+    const values = this.#values;
+    // A pod does not compete with its own nomination, so what holds for it there holds for no other.
+    const ownIndex = own?.index ?? -1;
+    return (index, field) => {
+      const at = index * stride;
+      if (values[at] === 0 || index === ownIndex) {
+        this.#compute(pod, index);
+        values[at] = index === ownIndex ? 0 : 1;
+      }
+      return values[at + field] ?? 0;
+    };
+  }
+
+  #compute(pod: PodInfo, index: number): void {
+    const { name, allocatable, used, pods } = must(this.#nodes[index], "the nodes are dense");
+    const nominated = this.#nominations.before(pod, name);
+    let { cpu, memory, ephemeral } = used;
+    for (const { request } of nominated) {
+      cpu += request.cpu;
+      memory += request.memory;
+      ephemeral += request.ephemeral;
+    }
+    const [values, at] = [this.#values, index * stride];
+    values[at + headroom.nominated] = nominated.length;
+    values[at + headroom.freeCpu] = allocatable.cpu - cpu;
+    values[at + headroom.freeMemory] = allocatable.memory - memory;
+    values[at + headroom.freeEphemeral] = allocatable.ephemeral - ephemeral;
+    values[at + headroom.freePods] = allocatable.pods - pods.size - nominated.length;
+    for (const { priority, request } of pods.values()) {
+      if (priority >= pod.priority) continue;
+      cpu -= request.cpu;
+      memory -= request.memory;
+    }
+    values[at + headroom.mostCpu] = allocatable.cpu - cpu;
+    values[at + headroom.mostMemory] = allocatable.memory - memory;
+  }
+}
