@@ -57,6 +57,8 @@ export interface EventRecorderDeps {
    * The first after a quiet time leaves at once. Default 0.
    */
   readonly gatherMs?: number;
+  /** How many Events may wait to be written, for a component that makes more in a burst than others do. */
+  readonly queuedEventsMax?: number;
 }
 
 /** A reference to `object` for {@linkcode EventRecorder.event}. */
@@ -124,7 +126,7 @@ class Recorder implements EventRecorder {
     deps: EventRecorderDeps,
     seriesMax: number,
   ) {
-    this.#queuedMax = Math.min(seriesMax, limits.maxQueuedEvents);
+    this.#queuedMax = deps.queuedEventsMax ?? Math.min(seriesMax, limits.maxQueuedEvents);
     this.#series = new Recent(seriesMax);
     this.#similar = new Recent(seriesMax);
     this.#tokens = new Recent(seriesMax);

@@ -115,3 +115,19 @@ Deno.test("createEventRecorder() with gatherMs writes the first Event at once, t
   await recorder.flush();
   assert.deepEqual([api.objects(events).length, recorder.dropped], [recorded, 0]);
 });
+
+Deno.test("a burst of Events beyond the usual queue is dropped, unless the recorder was given a longer one", async () => {
+  const time = new VirtualTime();
+  const count = limits.maxQueuedEvents + 100;
+  async function writtenOf(options: { queuedEventsMax?: number }): Promise<number> {
+    const api = createFakeApi({ clock: time.clock });
+    const deps = { client: api.client, clock: time.clock, timers: time.timers, random: testRandom(1), log: silentLog };
+    const recorder = createEventRecorder({ component: "scheduler" }, { ...deps, ...options });
+    for (let i = 0; i < count; i++) recorder.event({ name: `p${i}` }, "Normal", "Preempted", "");
+    await recorder.flush();
+    assert.equal(api.objects(events).length + recorder.dropped, count);
+    return api.objects(events).length;
+  }
+  assert.ok(await writtenOf({}) < count);
+  assert.equal(await writtenOf({ queuedEventsMax: count }), count);
+});

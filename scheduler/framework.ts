@@ -47,6 +47,7 @@ export class Framework {
       client: deps.eventClient ?? client,
       limitsByMessage: true,
       gatherMs: limits.eventGatherMs,
+      queuedEventsMax: limits.maxQueuedEvents,
     });
     this.loadedPlugins = userPlugins.map((each) =>
       new LoadedPlugin(each, {

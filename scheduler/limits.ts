@@ -9,6 +9,8 @@ export const sliceMs = 8;
 export const standbyGatherMs = 250;
 /** Events that follow one another wait this long, to be written together. */
 export const eventGatherMs = 100;
+/** A preemption makes an Event for each victim, faster than they are written: a wave on 5,000 nodes makes 25,000. */
+export const maxQueuedEvents = 65_536;
 /** How long a scheduler that stops waits for its last Events to be written. */
 export const eventFlushMs = 250;
 /** Decisions kept for `cluster why`. */
