@@ -10,6 +10,7 @@ import { inParallel } from "../workers.ts";
 import { countDuring, counterNames, type Counts } from "./counters.ts";
 import { countFloor } from "./floor.ts";
 import { createNodes, loadPods, openLoop, post, requireRoom, watchBound } from "./pod_load.ts";
+import { measureWakeUp, type WakeUpCost } from "./wake_up.ts";
 
 type Step = typeof accountSteps[number];
 
@@ -39,6 +40,8 @@ export interface AccountResult {
   readonly input: Omit<AccountOptions, "log" | "profile" | "only">;
   readonly machine: Machine;
   readonly accounts: readonly Account[];
+  /** With a floor. */
+  readonly wakeUp?: WakeUpCost;
 }
 
 const concurrency = 32;
@@ -51,7 +54,9 @@ export async function benchAccount(options: AccountOptions): Promise<AccountResu
   for (const unit of ["write", "pod"] as const) {
     if (only.includes(`floor-${unit}`)) accounts.push(accountOf(`floor-${unit}`, await countFloor(unit, options)));
   }
-  return { benchmark: "account", input: { rate, seconds, nodes, warmUp, controlPlanes }, machine, accounts };
+  const wakeUp = only.some((step) => step.startsWith("floor")) && { wakeUp: await measureWakeUp(rate) };
+  const input = { rate, seconds, nodes, warmUp, controlPlanes };
+  return { benchmark: "account", input, machine, accounts, ...wakeUp };
 }
 
 async function onCluster(options: AccountOptions): Promise<Account[]> {
@@ -110,12 +115,16 @@ function accountOf(step: Step, processes: Record<string, Counts>): Account {
 
 const head = ["CPU MS", "MAIN MS", "WAKE-UPS", "HAND-OVERS", "SYSCALLS", "SENDS", "POLLS", "FUTEXES", "SYNCS"];
 
-export function accountText({ accounts, machine }: AccountResult): string {
+export function accountText({ accounts, machine, wakeUp }: AccountResult): string {
   const tables = accounts.map(({ step, processes, total, latencyMs }) => {
     const rows = Object.entries({ ...processes, total })
       .map(([name, counts]) => [name, ...counterNames.map((each) => counts[each]?.toFixed(2) ?? "-")]);
     const latency = latencyMs === undefined ? "" : `\nlatency: p50 ${latencyMs.p50}, p99 ${latencyMs.p99} ms`;
     return table([step.toUpperCase(), ...head], rows) + latency;
   });
+  if (wakeUp !== undefined) {
+    const [warm, cold] = [wakeUp.backToBackUs, wakeUp.afterSleepUs].map((us) => us.toFixed(1));
+    tables.push(`the same work takes ${warm} us in a loop, and ${cold} us after a sleep`);
+  }
   return [...tables, `load average before: ${machine.loadAverage.join(" ")}, commit ${machine.commit}`].join("\n\n");
 }

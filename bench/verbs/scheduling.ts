@@ -74,6 +74,7 @@ export const scheduling = verb({
   },
   async run({ profile, ...given }) {
     if ((given.suite ?? given.workload) !== undefined) {
+      if (profile !== undefined) throw new CliError(exitCode.usage, "--profile goes without --suite and --workload");
       const { benchWorkloads } = await import("../workloads/mod.ts");
       const { result, latencies, text, html } = await benchWorkloads({
         ...given,

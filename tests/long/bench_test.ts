@@ -96,11 +96,13 @@ Deno.test("bench account counts every process of a cluster and of the floor", as
     ...["--nodes", "5", "--warm-up", "5", "-o", "json"],
   );
   assert.equal(ran.code, 0, ran.stderr);
-  const { accounts } = JSON.parse(ran.stdout) as AccountResult; // our own program's output
+  const { accounts, wakeUp } = JSON.parse(ran.stdout) as AccountResult; // our own program's output
   assert.deepEqual(accounts.map(({ step }) => step), ["write", "pod", "floor-pod"]);
   for (const { processes } of accounts) assert.ok((processes["store-0"]?.wakeUps ?? 0) > 0);
-  // Without perf there is no count of system calls.
-  assert.equal(accounts[2]?.total.syncs ?? 2, 2);
+  assert.ok(wakeUp !== undefined && wakeUp.afterSleepUs > 0 && wakeUp.backToBackUs > 0);
+  // Without perf there is no count of system calls, and then none of syncs.
+  const { syncs, systemCalls } = accounts[2]?.total ?? {};
+  assert.equal(syncs, systemCalls === undefined ? undefined : 2);
 });
 
 Deno.test("bench failover loses no acknowledged write when the store's leader is killed", async () => {
