@@ -37,8 +37,10 @@ async function up(subject: Subject): Promise<Figures> {
   for (const flags of [[], ["--all-in-one"], ["--all-in-one", "--control-planes=1", "--workers=1"]]) {
     await using cluster = await subject.start(flags);
     figures[`${["up", ...flags].join(" ")}, s`] = cluster.upMs / 1_000;
+    figures[`${["up and status", ...flags].join(" ")}, s`] = cluster.allReadyMs / 1_000;
     figures[`${["components' CPU during up", ...flags].join(" ")}, s`] = sum(cluster, cpuSeconds);
-    await sleep(3_000);
+    // Each process frees what its start needed, once it is idle.
+    await sleep(8_000);
     figures[`${["memory after up", ...flags].join(" ")}, MB`] = sum(cluster, residentBytes) / 1e6;
   }
   return figures;

@@ -19,6 +19,8 @@ export interface Running extends AsyncDisposable {
   /** None where it is somebody else's. */
   readonly pids: readonly number[];
   readonly upMs: number;
+  /** Until a `status` after `up` has ended, which waits for the standbys. */
+  readonly allReadyMs: number;
 }
 
 export interface Subject {
@@ -44,13 +46,15 @@ export function checkout(name: string, directory: string, controlPlanes: number)
       stack.defer(onInterrupt(remove));
       stack.defer(remove);
       const startedAt = performance.now();
-      const printed = await cli("up", `--control-planes=${controlPlanes}`, "--wait=120s", "--output=json", ...flags);
+      await cli("up", `--control-planes=${controlPlanes}`, "--wait=120s", ...flags);
       const upMs = performance.now() - startedAt;
+      const printed = await cli("status", "--output=json");
+      const allReadyMs = performance.now() - startedAt;
       const { components, kubeconfig } = JSON.parse(printed) as ClusterStatus; // the same in every release
       const access = await connect(kubeconfig, stack, components.find(({ kind }) => kind === "apiserver")?.address);
       const supervisor: { pid: number } = JSON.parse(await Deno.readTextFile(`${home}/default/run/supervisor.pid`));
       const pids = [...new Set([supervisor.pid, ...components.flatMap(({ pid }) => pid ?? [])])];
-      return { ...access, pids, upMs, ...handedOver(stack) };
+      return { ...access, pids, upMs, allReadyMs, ...handedOver(stack) };
     },
   };
 }
@@ -65,7 +69,7 @@ export function kubernetes(members: number): Subject {
       const upstream = stack.use(await startUpstream({ members }));
       stack.defer(onInterrupt(async () => await upstream[Symbol.asyncDispose]()));
       await upstream.startScheduler();
-      return { ...await connect(upstream.kubeconfig, stack), pids: upstream.pids, upMs: NaN, ...handedOver(stack) };
+      return { ...await connect(upstream.kubeconfig, stack), pids: upstream.pids, upMs: NaN, allReadyMs: NaN, ...handedOver(stack) };
     },
   };
 }
@@ -76,7 +80,7 @@ export function anyCluster(kubeconfig: string): Subject {
     isSauropod: false,
     async start() {
       await using stack = new AsyncDisposableStack();
-      return { ...await connect(kubeconfig, stack), pids: [], upMs: NaN, ...handedOver(stack) };
+      return { ...await connect(kubeconfig, stack), pids: [], upMs: NaN, allReadyMs: NaN, ...handedOver(stack) };
     },
   };
 }
