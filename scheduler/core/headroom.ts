@@ -42,7 +42,7 @@ export class Headroom {
   }
 
   /**
-   * The result serves one cycle, and must not be called while a pod is supposed to have come or gone.
+   * The result serves one cycle, and must not be called between a `Snapshot.suppose` and its reversal.
    * @param own the node that the pod itself is nominated to
    */
   of(pod: PodInfo, own: NodeInfo | undefined): ReadHeadroom {
@@ -51,7 +51,7 @@ export class Headroom {
     } else if (pod.priority !== this.#priority) this.#values.fill(0);
     this.#priority = pod.priority;
     const values = this.#values;
-    // A pod does not compete with its own nomination, so what holds for it there holds for no other.
+    // A pod does not compete with its own nomination, so the numbers of that node are not kept for other pods.
     const ownIndex = own?.index ?? -1;
     return (index, field) => {
       const at = index * stride;

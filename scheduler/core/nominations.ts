@@ -24,6 +24,11 @@ export class Nominations {
     return this.#byPod.size;
   }
 
+  /** The nodes to which any pod is nominated. */
+  nodes(): Iterable<string> {
+    return this.#byNode.keys();
+  }
+
   of(uid: string): Nomination | undefined {
     return this.#byPod.get(uid);
   }

@@ -50,11 +50,12 @@ export class PerNodePlugins {
       wasAsked = true;
       const filterRunner = new FilterRunner(this.#profile, snapshot, pod);
       const read = snapshot.headroomOf(pod);
-      nodes.forEach((node, index) => {
-        if (reasons[index] !== 0 || read(index, headroom.nominated) === 0) return;
+      for (const name of nominations.nodes()) {
+        const node = snapshot.node(name);
+        if (node === undefined || reasons[node.index] !== 0 || read(node.index, headroom.nominated) === 0) continue;
         // Mostly the sums show that the node is taken, and no filter has to be asked.
-        reasons[index] = (isFitFirst && bitsAmongNominated(pod, read, index)) || filterRunner.code(node);
-      });
+        reasons[node.index] = (isFitFirst && bitsAmongNominated(pod, read, node.index)) || filterRunner.code(node);
+      }
     }
     if (wasAsked) sumUp(nodes.length, engine, slot);
     return wasAsked;

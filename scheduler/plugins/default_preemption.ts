@@ -80,7 +80,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
     const sums = new TrialBySums();
     const isTooSmall = tooSmallFor(filterRunner);
     const tally = (texts: readonly string[]) => texts.forEach((text) => adjust(reasons, text, 1));
-    const unasked: number[] = [];
+    const unexplainedNodes: number[] = [];
     for (let i = 0; i < hopeful.length; i++) {
       const index = must(hopeful[(first + i) % hopeful.length], "the index is in range");
       const found = isTooSmall(index) ? unexplained : selectVictims(
@@ -89,15 +89,15 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
         filterRunner.dependsOnlyOnSums(evaluation.reason(index), nodeAt(index)) ? sums : null,
       );
       if (!("victims" in found)) {
-        if (found === unexplained) unasked.push(index);
+        if (found === unexplained) unexplainedNodes.push(index);
         else tally(found);
         continue;
       }
       if (best === null || isMilder(found, best)) best = found;
       if (--wanted <= 0 && best.harm[0] === 0) break;
     }
-    // Why these will not do only matters if none does.
-    for (const index of best === null ? unasked : []) {
+    // The reasons are only reported if no candidate was found.
+    for (const index of best === null ? unexplainedNodes : []) {
       const found = selectVictims(filterRunner, nodeAt(index), null);
       if (!("victims" in found)) tally(found);
     }
