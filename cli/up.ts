@@ -20,6 +20,8 @@ export interface UpOptions extends UpRequest {
   readonly output: "text" | "json";
   /** Keep what was made when it fails, to look at. */
   readonly retain: boolean;
+  /** As in {@linkcode BringUpOptions}. Not for restored data, whose Leases may name a standby. */
+  readonly defersStandbys?: boolean;
   readonly seed?: (spec: ClusterSpec) => Promise<void>;
   /** What a configuration says beside flags. */
   readonly furnishing?: ClusterExtras;
@@ -40,8 +42,6 @@ export async function up(options: UpOptions): Promise<void> {
       ...options,
       bootstrap: { nodes, objects },
       mergeKubeconfig: true,
-      // The JSON lists every component, and scripts expect them to be ready.
-      defersStandbys: options.output === "text",
       onProgress: show,
       onClaimed: interrupt.onClaimed,
     },

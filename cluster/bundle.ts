@@ -59,7 +59,7 @@ export async function holdEnvtestBundle(program: Program): Promise<Disposable & 
   return { directory, [Symbol.dispose]: () => handle.close() };
 }
 
-async function makeNamedBundle(program: Program, suffix: string, itsParts: readonly Part[]): Promise<boolean> {
+async function makeNamedBundle(program: Program, suffix: string, wanted: readonly Part[]): Promise<boolean> {
   const target = bundleOf(program, suffix);
   if (target === null) return false;
   if (exists(target)) return true;
@@ -69,7 +69,7 @@ async function makeNamedBundle(program: Program, suffix: string, itsParts: reado
   try {
     await Deno.mkdir(unfinished, { recursive: true });
     removeUnused(program.file(cache));
-    const made = await Promise.all(itsParts.map((make) => make(program, unfinished)));
+    const made = await Promise.all(wanted.map((make) => make(program, unfinished)));
     if (made.every(Boolean) && bundleOf(program, suffix) === target) await Deno.rename(unfinished, target);
   } catch {
     // A checkout that cannot be written to, or another `up` was faster.

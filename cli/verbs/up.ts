@@ -25,6 +25,8 @@ export const up = verb({
       waitMs: given.wait,
       output: given.output,
       retain: given.retain,
+      // The JSON lists every component, and scripts expect them to be ready.
+      defersStandbys: given.output === "text",
       furnishing: record.furnishing,
       seed: () => keepRecord(given.name, record),
     });

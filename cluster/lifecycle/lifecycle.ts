@@ -47,7 +47,8 @@ const stopGraceMs = 6_000;
 /** A supervisor that has died is noticed at once, so this only bounds one that is slow. */
 const supervisorStartMs = 60_000;
 const responseMs = 10_000;
-const standbysMs = 30_000;
+/** The supervisor ends the wait sooner, unless the cluster took longer than this to start. */
+const standbysMs = 120_000;
 /** For requests that end processes, each of which may use up its grace period. */
 const slowResponseMs = 60_000;
 /** For each clean-up step that depends on another program or on the kernel. */
@@ -93,7 +94,7 @@ export async function askStatus(
 /** {@linkcode askStatus}, once the standbys that `up` has not waited for are ready. One that is slow is reported as it is. */
 export async function askSettledStatus(name: string, platform: Platform): Promise<SupervisorStatus | null> {
   let status: SupervisorStatus | null = null;
-  await poll(platform, { timeoutMs: stretched(standbysMs), intervalMs: 50 }, async () => {
+  await poll(platform, { timeoutMs: standbysMs, intervalMs: 50 }, async () => {
     status = await askStatus(name, platform);
     return !status?.components.some(({ imminent }) => imminent);
   });

@@ -46,7 +46,7 @@ export type ComponentKind = typeof componentKinds[number];
 
 /**
  * Components start in waves. Clients that start together with their apiservers spend a third of their start-up on failed
- * requests, and then wait out a back-off. `up` does not wait for the late wave.
+ * requests, and then wait out a back-off. `up` does not wait for the late wave, nor for standbys (`supervision.ts`).
  */
 export const startWaves = ["servers", "clients", "late"] as const;
 

@@ -22,6 +22,11 @@ const takeoverMs = 400;
 /** Deferred standbys start this long after the other clients are ready: the rest of `up` takes about as long. */
 export const standbyDelayMs = 500;
 
+/** How long commands wait for deferred standbys. It grows with the time that the others took, for the sake of slow machines. */
+export function standbyPatienceMs(othersTookMs: number): number {
+  return Math.max(5_000, othersTookMs);
+}
+
 /** What a component says about itself. */
 export interface Report {
   readonly ready: boolean;
@@ -53,7 +58,7 @@ export interface InstanceState {
   readyAfterMs: number | null;
 }
 
-/** Whether a new cluster works without the instance: that of the first control plane will lead. */
+/** Whether the instance elects a leader and is not on the first control plane, so that a new cluster works without it. */
 export function isStandby({ kind, number }: Instance): boolean {
   return components[kind].lease !== undefined && number > 0;
 }
@@ -157,7 +162,7 @@ export function awaitsFirstStart({ firstStartedAt, isStopping }: InstanceState):
   return firstStartedAt === null && !isStopping;
 }
 
-/** Whether the time of the deferred standbys has come. @param wave as for {@linkcode dueToStart} */
+/** Whether the deferred standbys are to be started. @param wave as for {@linkcode dueToStart} */
 export function areStandbysDue(all: readonly InstanceState[], wave = firstUnreadyWave(all)): boolean {
   return wave > startWaves.indexOf("clients");
 }

@@ -16,6 +16,7 @@ import {
   recordStart,
   type Report,
   standbyDelayMs,
+  standbyPatienceMs,
   stopBatches,
 } from "../model/supervision.ts";
 import type { Instance } from "../model/topology.ts";
@@ -50,7 +51,10 @@ export class InstancePool {
   readonly #host: Host;
   readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
   #byName = new Map<string, InstanceState>();
-  #areStandbysDue = false;
+  #startedAt = 0;
+  #areStandbysScheduled = false;
+  /** Until when the deferred standbys are worth waiting for; null until the cluster has been ready without them. */
+  #standbysExpectedBy: number | null = null;
 
   constructor(host: Host, deps: Pick<Platform, "clock" | "timers" | "log">) {
     this.#host = host;
@@ -62,6 +66,7 @@ export class InstancePool {
    * @param defersStandbys they start when the cluster is ready without them
    */
   start(wanted: readonly Instance[], inherited: readonly ComponentStatus[] = [], defersStandbys = false): void {
+    this.#startedAt = this.#deps.clock.monotonic();
     for (const instance of wanted) {
       const state = this.#add(instance, defersStandbys && isStandby(instance));
       const status = inherited.find(({ name }) => name === instance.name);
@@ -105,7 +110,8 @@ export class InstancePool {
   }
 
   statuses(): ComponentStatus[] {
-    return this.#all().map((state) => statusOf(state, this.#areStandbysDue));
+    const areStandbysExpected = this.#deps.clock.monotonic() < (this.#standbysExpectedBy ?? -Infinity);
+    return this.#all().map((state) => statusOf(state, areStandbysExpected));
   }
 
   report(report: Report & { readonly name: string; readonly pid: number }): void {
@@ -153,10 +159,18 @@ export class InstancePool {
   /** @param wave the index of the last wave to start; by default the one that is due */
   #startWave(wave?: number): void {
     for (const state of dueToStart(this.#all(), wave)) this.#launch(state);
+    this.#scheduleStandbys(wave);
+  }
+
+  #scheduleStandbys(wave: number | undefined): void {
+    const { clock, timers } = this.#deps;
     const deferred = this.#all().filter(({ isDeferred }) => isDeferred);
-    if (deferred.length === 0 || this.#areStandbysDue || !areStandbysDue(this.#all(), wave)) return;
-    this.#areStandbysDue = true;
-    this.#deps.timers.schedule(standbyDelayMs, () => {
+    if (deferred.length === 0) return;
+    const now = clock.monotonic();
+    if (areStandbysDue(this.#all())) this.#standbysExpectedBy ??= now + standbyPatienceMs(now - this.#startedAt);
+    if (this.#areStandbysScheduled || !areStandbysDue(this.#all(), wave)) return;
+    this.#areStandbysScheduled = true;
+    timers.schedule(standbyDelayMs, () => {
       for (const state of deferred.filter(awaitsFirstStart)) this.#launch(state);
     });
   }
@@ -174,9 +188,9 @@ export class InstancePool {
   }
 }
 
-function statusOf(state: InstanceState, areStandbysDue: boolean): ComponentStatus {
+function statusOf(state: InstanceState, areStandbysExpected: boolean): ComponentStatus {
   const { instance, pid, report: { ready, role, detail }, isStopping } = state;
-  const isComing = state.isDeferred && state.readyAfterMs === null && state.restarts === 0 && !isStopping;
+  const isFirstStart = state.isDeferred && state.readyAfterMs === null && state.restarts === 0 && !isStopping;
   return {
     name: instance.name,
     kind: instance.kind,
@@ -184,12 +198,12 @@ function statusOf(state: InstanceState, areStandbysDue: boolean): ComponentStatu
     pid,
     address: instance.address,
     role,
-    detail: isComing ? "a standby: starts once the cluster is ready" : detail,
+    detail: state.isDeferred && awaitsFirstStart(state) ? "a standby: starts once the cluster is ready" : detail,
     ready,
     state: isStopping ? "stopped" : pid === null ? "waiting" : ready ? "ready" : "starting",
     restarts: state.restarts,
     readyAfterMs: state.readyAfterMs,
     ...(state.isInherited ? { inherited: true } : {}),
-    ...(isComing && areStandbysDue ? { imminent: true } : {}),
+    ...(isFirstStart && areStandbysExpected ? { imminent: true } : {}),
   };
 }

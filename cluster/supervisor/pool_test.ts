@@ -17,7 +17,8 @@ function deferringPool() {
     sleep: () => assert.fail("the pool does not sleep"),
   };
   const log: Log = { debug() {}, info() {}, warn() {}, error: assert.fail, with: () => log };
-  const clock = { now: () => 0, monotonic: () => 0 };
+  let nowMs = 0;
+  const clock = { now: () => nowMs, monotonic: () => nowMs };
   let lastPid = 0;
   const pool = new InstancePool({ spawn: () => ++lastPid, end: async () => {} }, { clock, timers, log });
   pool.start(processesOf(JSON.parse(specText("demo", { controlPlanes: 3, workers: 1 }))), [], true);
@@ -25,12 +26,13 @@ function deferringPool() {
     pool.statuses().filter(isWanted).map(({ name }) => name);
   return {
     pool,
+    advance: (ms: number) => void (nowMs += ms),
     unstarted: () => names(({ pid }) => pid === null),
     imminent: () => names(({ imminent }) => imminent),
     fire(isDue: (delayMs: number) => boolean): void {
       for (const { delayMs, run } of [...pending]) if (isDue(delayMs)) run();
     },
-    /** Whatever runs becomes ready, and so does what that sets off. */
+    /** Reports every running instance as ready, wave after wave. */
     settle(): void {
       for (let wave = 0; wave < 3; wave++) {
         for (const { name, pid } of pool.statuses()) {
@@ -52,11 +54,21 @@ Deno.test("deferred standbys start a moment after all else is ready, and are ann
   assert.deepEqual(imminent(), []);
 });
 
-Deno.test("deferred standbys start in the end although nothing becomes ready", () => {
-  const { unstarted, fire } = deferringPool();
+Deno.test("deferred standbys start in the end although nothing becomes ready, and nobody waits for them", () => {
+  const { unstarted, imminent, fire } = deferringPool();
   fire(() => true);
   fire((delayMs) => delayMs === standbyDelayMs);
-  assert.deepEqual(unstarted(), []);
+  assert.deepEqual([unstarted(), imminent()], [[], []]);
+});
+
+Deno.test("deferred standbys that hang are waited for only as long as the others took to start", () => {
+  const { imminent, advance, settle } = deferringPool();
+  advance(20_000);
+  settle();
+  advance(19_999);
+  assert.deepEqual(imminent(), standbys);
+  advance(1);
+  assert.deepEqual(imminent(), []);
 });
 
 Deno.test("deferred standbys do not start in a cluster that was stopped meanwhile", async () => {

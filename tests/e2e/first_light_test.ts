@@ -16,7 +16,7 @@ const helloManifest = "examples/hello.yaml";
 Deno.test("a cluster of 3 + 3 does what a new user tries first, survives every kill, and leaves nothing", async (t) => {
   await using test = await TestHome.make();
 
-  await t.step("up: every component and node is Ready", async () => {
+  await t.step("up, and status at once: every component and node is Ready", async () => {
     const ran = await test.cluster(["up", "--wait", "90s"], { timeoutMs: 120_000 });
     assert.equal(ran.code, 0, ran.stderr);
     assert.match(ran.stderr, /store-0 .* ms/);
