@@ -1,4 +1,3 @@
-import { nextTick } from "node:process";
 import { brief } from "../../base/byte_pool.ts";
 import { BytesRequest, BytesResponse, PartsResponse } from "../bytes_response.ts";
 import { headerLines } from "../header_lines.ts";
@@ -11,6 +10,7 @@ import {
   http2StreamsPerConnection,
 } from "../limits.ts";
 import { NetworkError } from "../mod.ts";
+import { nodeProcess } from "./node_process.ts";
 import { StreamTimes } from "./stream_times.ts";
 import type { Time } from "./request_times.ts";
 import type { Wire } from "./wire.ts";
@@ -33,7 +33,7 @@ export function serveRequests(wire: Wire, answer: RequestHandler, time: Time): H
     nuisanceBurst: http2ResetsAtOnce,
     write: (bytes) => wire.write(bytes),
     // After all microtasks of this turn: a response takes many more of them than the watch's change that goes with it.
-    defer: (flush) => queueMicrotask(() => nextTick(flush)),
+    defer: (flush) => queueMicrotask(() => nodeProcess().nextTick(flush)),
     end: () => wire.close(),
     now: () => performance.now(),
     onStream: (stream, fields, ended) => {
