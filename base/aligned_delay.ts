@@ -11,7 +11,7 @@ export function alignedDelayMs(nowMs: number, periodMs: number): number {
   return leftMs > periodMs * earlyShare ? Math.min(leftMs, periodMs) : periodMs;
 }
 
-/** Like {@linkcode alignedDelayMs}, a quarter of a period earlier: for writes, which should not queue behind all that wakes then. */
+/** Like {@linkcode alignedDelayMs}, a quarter of a period earlier, so that writes do not compete with the other timers for a CPU. */
 export function renewalDelayMs(nowMs: number, periodMs: number): number {
   return alignedDelayMs(nowMs + periodMs / 4, periodMs);
 }

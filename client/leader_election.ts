@@ -30,6 +30,8 @@ export interface LeaderElectionConfig {
   readonly renewDeadlineMs: number;
   /** Between two renewals (a quarter of it after one that failed), and between two tries of a candidate that is not told by its watch; less than `renewDeadlineMs`. */
   readonly retryPeriodMs: number;
+  /** Renews at fixed times of the wall clock, together with the few others of one machine. Default: false. */
+  readonly alignsRenewals?: boolean | undefined;
   /** Called each time this candidate becomes leader; `leadership` aborts when it no longer is. */
   readonly onStartedLeading: (leadership: AbortSignal) => void;
   readonly onStoppedLeading?: () => void;
@@ -176,7 +178,8 @@ class Election implements LeaderElection {
     let failed = false;
     while (!this.#stop.signal.aborted) {
       // Sleeping is cut short by stop alone: watch events about our own renewals must not make us renew at once.
-      await this.#sleep(failed ? retryPeriodMs / 4 : renewalDelayMs(clock.now(), retryPeriodMs), true);
+      const periodMs = this.#config.alignsRenewals ? renewalDelayMs(clock.now(), retryPeriodMs) : retryPeriodMs;
+      await this.#sleep(failed ? retryPeriodMs / 4 : periodMs, true);
       if (this.#stop.signal.aborted) break;
       const startedAt = clock.monotonic();
       const left = renewedAt + renewDeadlineMs - startedAt;

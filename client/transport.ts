@@ -34,6 +34,8 @@ export interface TransportOptions {
   readonly http2?: boolean | "only";
   /** Milliseconds for a unary request; default `limits.requestTimeoutMs`. */
   readonly requestTimeoutMs?: number;
+  /** Probes silent watches at fixed times of the wall clock, together with the few other clients of one machine. */
+  readonly alignsProbes?: boolean;
 }
 
 export interface TransportDeps {
@@ -330,7 +332,8 @@ class EndpointPool {
   /** A stopped process keeps its connections open: without a probe its watches would be silent for ever. */
   #scheduleProbe(): void {
     if (this.#probeTimer !== null || this.#closed) return;
-    const delayMs = alignedDelayMs(this.#deps.clock.now(), limits.watchProbePeriodMs);
+    const periodMs = limits.watchProbePeriodMs;
+    const delayMs = this.#options.alignsProbes ? alignedDelayMs(this.#deps.clock.now(), periodMs) : periodMs;
     this.#probeTimer = this.#deps.timers.schedule(delayMs, () => {
       this.#probeTimer = null;
       const now = this.#deps.clock.monotonic();

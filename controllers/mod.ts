@@ -54,6 +54,7 @@ export interface ControllerManagerTimers {
   readonly leaseDurationMs: number;
   readonly renewDeadlineMs: number;
   readonly retryPeriodMs: number;
+  readonly alignsRenewals?: boolean;
   /** How often each node is looked at. */
   readonly nodeMonitorPeriodMs: number;
   /** A node silent for longer is marked Unknown. */
@@ -134,6 +135,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     leaseDurationMs: config.timers.leaseDurationMs,
     renewDeadlineMs: config.timers.renewDeadlineMs,
     retryPeriodMs: config.timers.retryPeriodMs,
+    alignsRenewals: config.timers.alignsRenewals,
     onStartedLeading(leadership) {
       config.onRole?.("leader");
       informers.start();

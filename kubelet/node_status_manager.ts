@@ -32,7 +32,7 @@ export interface NodeStatusTimers {
   readonly leaseDurationMs: number;
   /** The delay between registration and the first heartbeat. The default is none. */
   readonly firstBeatMs?: number;
-  /** Heartbeats leave together with those of the machine's other kubelets, instead of apart from them. */
+  /** Sends heartbeats at fixed times of the wall clock, without jitter. */
   readonly alignsHeartbeats?: boolean;
 }
 

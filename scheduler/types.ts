@@ -24,6 +24,7 @@ export interface SchedulerConfig {
     readonly leaseDurationMs: number;
     readonly renewDeadlineMs: number;
     readonly retryPeriodMs: number;
+    readonly alignsRenewals?: boolean;
   };
   /** Told of every pod that got its node. */
   readonly onScheduled?: (timing: SchedulingTiming) => void;

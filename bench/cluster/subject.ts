@@ -69,7 +69,13 @@ export function kubernetes(members: number): Subject {
       const upstream = stack.use(await startUpstream({ members }));
       stack.defer(onInterrupt(async () => await upstream[Symbol.asyncDispose]()));
       await upstream.startScheduler();
-      return { ...await connect(upstream.kubeconfig, stack), pids: upstream.pids, upMs: NaN, allReadyMs: NaN, ...handedOver(stack) };
+      return {
+        ...await connect(upstream.kubeconfig, stack),
+        pids: upstream.pids,
+        upMs: NaN,
+        allReadyMs: NaN,
+        ...handedOver(stack),
+      };
     },
   };
 }

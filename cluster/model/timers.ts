@@ -18,7 +18,6 @@ export interface ClusterTimers {
   };
   readonly node: {
     readonly heartbeatMs: number;
-    readonly alignsHeartbeats?: boolean;
     readonly monitorPeriodMs: number;
     readonly monitorGraceMs: number;
     readonly podEvictionMs: number;
@@ -45,7 +44,6 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
     leaderElection: { leaseDurationMs: 5_000, renewDeadlineMs: 4_000, retryPeriodMs: 1_000 },
     node: {
       heartbeatMs: 1_000,
-      alignsHeartbeats: true,
       monitorPeriodMs: 250,
       monitorGraceMs: 4_000,
       podEvictionMs: 2_000,
@@ -113,6 +111,16 @@ assertSurvivesSilence(profiles.upstream);
 
 export function timersOf(profile: TimerProfile): ClusterTimers {
   return profiles[profile];
+}
+
+/** The heartbeats of more workers, all at once, would end the store's rest and hold other requests up. */
+const alignedWorkersMax = 6;
+
+/** Whether this machine's components send their periodic requests at the same moments (`base/aligned_delay.ts`). */
+export function alignsRequests(
+  { joined, workers }: { readonly joined?: object | undefined; readonly workers: number },
+): boolean {
+  return joined === undefined && workers <= alignedWorkersMax;
 }
 
 const hollowBeatsPerSecond = 200;

@@ -1,3 +1,4 @@
+import { alignsRequests } from "../model/timers.ts";
 import { createRestClient, createTransport, type Transport, type TransportOptions } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { TlsIdentity } from "../../platform/mod.ts";
@@ -13,7 +14,11 @@ export function apiTransport(
   options: Omit<TransportOptions, "endpoints">,
 ): Transport {
   let spec = currentSpec();
-  const connect = () => createTransport({ ...options, http2: "only", endpoints: apiServerUrls(spec) }, platform);
+  const connect = () =>
+    createTransport(
+      { ...options, http2: "only", alignsProbes: alignsRequests(spec), endpoints: apiServerUrls(spec) },
+      platform,
+    );
   let transport = connect();
   return (path, init) => {
     const current = currentSpec();

@@ -1,3 +1,4 @@
+import { alignsRequests } from "../model/timers.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { createBatchingTransport, type Transport } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
@@ -29,6 +30,7 @@ export function startControllerManagerInstance(
     identity: instance.name,
     timers: {
       ...timers.leaderElection,
+      alignsRenewals: alignsRequests(spec),
       nodeMonitorPeriodMs: timers.node.monitorPeriodMs,
       nodeMonitorGraceMs: timers.node.monitorGraceMs,
       hollowSlowness: () => hollowSlowness(currentSpec()),

@@ -1,3 +1,4 @@
+import { alignsRequests } from "../model/timers.ts";
 import { uninitializedTaint } from "../../api/cloud.ts";
 import { diskLabel, machineAnnotation, otherDiskLabel } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
@@ -29,6 +30,6 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     dataDirectory: `${dataDirectory}/data/${instance.name}`,
     clusterDns: hasDns(spec) ? [dnsServiceAddress(spec)] : [],
     tls: identity(worker.node),
-    timers: timers.node,
+    timers: { ...timers.node, alignsHeartbeats: alignsRequests(spec) },
   };
 }

@@ -1,3 +1,4 @@
+import { alignsRequests } from "../model/timers.ts";
 import { createBatchingTransport, type Transport } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { type Scheduler, type SchedulerConfig, type SchedulerDeps, startScheduler } from "../../scheduler/mod.ts";
@@ -19,7 +20,7 @@ export function startSchedulerInstance(
     identity: instance.name,
     schedulerName: "default-scheduler",
     ...schedulingOf(spec),
-    timers: timers.leaderElection,
+    timers: { ...timers.leaderElection, alignsRenewals: alignsRequests(spec) },
     ...hostConfig,
   }, {
     // Binds leave together; so do Events, of which a batch would hold binds up.

@@ -142,7 +142,8 @@ export class LogPump {
   #schedule(): void {
     if (this.#closed) return;
     const { clock, timers } = this.#deps;
-    this.#timer = timers.schedule(alignedDelayMs(clock.now(), this.#quietMs), () => {
+    const isQuiet = this.#quietMs === limits.logPollQuietMs;
+    this.#timer = timers.schedule(isQuiet ? alignedDelayMs(clock.now(), this.#quietMs) : this.#quietMs, () => {
       this.flush().catch((error) => {
         // A full disk, most likely. The output stays in its file; the next look tries again.
         this.#deps.log.warn("failed to write the container log", { directory: this.#directory, error: String(error) });
