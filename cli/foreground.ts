@@ -8,6 +8,9 @@ export async function runInForeground(
   env: Readonly<Record<string, string>>,
 ): Promise<number> {
   let child: Deno.ChildProcess;
+  // Before the start, or a signal right after it would leave the program running. The other two come later, so that the
+  // program inherits it if they are ignored.
+  using _terminate = onSignals(() => child.kill("SIGTERM"), ["SIGTERM"]);
   try {
     child = new Deno.Command(program, { args: [...args], env, stdin: "inherit" }).spawn();
   } catch (cause) {
@@ -16,7 +19,6 @@ export async function runInForeground(
   }
   // Ctrl-C reaches the whole foreground process group by itself.
   using _interrupt = onSignals(() => {}, ["SIGINT"]);
-  using _terminate = onSignals(() => child.kill("SIGTERM"), ["SIGTERM"]);
   // As itself, so that a program under nohup ignores it.
   using _hangUp = onSignals(() => child.kill("SIGHUP"), ["SIGHUP"]);
   return (await child.status).code;
