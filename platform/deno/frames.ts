@@ -32,28 +32,17 @@ async function dialTls(
   tls: TlsIdentity,
   { serverName, signal }: DialOptions,
 ): Promise<Wire> {
-  const { connect } = await import("node:tls");
-  const { takeFlowControl } = await import("./tls_server.ts");
-  signal?.throwIfAborted();
+  const { connectTls } = await import("./tls_client.ts");
   const name = serverName === undefined || serverName === host ? {} : { servername: serverName };
-  const socket = connect({ host, port, ...name, ca: tls.ca, cert: tls.cert, key: tls.key });
-  const { promise, resolve, reject } = Promise.withResolvers<Wire>();
-  function fail(error: unknown): void {
-    socket.destroy();
-    reject(error);
-  }
-  const onAbort = () => fail(signal?.reason);
-  signal?.addEventListener("abort", onAbort, { once: true });
-  socket.on("error", fail);
-  socket.once("secureConnect", () => {
-    if (socket.authorized !== true) {
-      return fail(new Error(`the certificate does not prove ${serverName ?? host}: ${socket.authorizationError}`));
-    }
-    socket.setNoDelay(true);
-    takeFlowControl(socket);
-    resolve(nodeWire(socket));
+  const { socket } = await connectTls({
+    host,
+    port,
+    tls: { ...name, ca: tls.ca, cert: tls.cert, key: tls.key },
+    signal,
   });
-  return await promise.finally(() => signal?.removeEventListener("abort", onAbort));
+  if (socket.authorized === true) return nodeWire(socket);
+  socket.destroy();
+  throw new Error(`the certificate does not prove ${serverName ?? host}: ${socket.authorizationError}`);
 }
 
 async function dialWire(address: Address, options: DialOptions): Promise<Wire> {

@@ -1,10 +1,10 @@
-import { connect } from "node:tls";
+import { errorMessage } from "../../base/errors.ts";
 import { Http2Fetcher } from "../http2/fetcher.ts";
 import type { Field, Http2Connection } from "../http2/mod.ts";
 import { handshakeTimeoutMs } from "../limits.ts";
 import { type HttpClient, NetworkError, type TlsIdentity } from "../mod.ts";
 import { join } from "./http2_transport.ts";
-import { takeFlowControl } from "./tls_server.ts";
+import { connectTls } from "./tls_client.ts";
 import { nodeWire } from "./wire.ts";
 
 /**
@@ -41,35 +41,29 @@ export function createHttp2Fetch(tls: Partial<TlsIdentity>): Pick<HttpClient, "f
   };
 }
 
-function dial(
+async function dial(
   { host, hostname, port }: URL,
-  tls: Partial<TlsIdentity>,
+  { ca, cert, key }: Partial<TlsIdentity>,
   closing: AbortSignal,
 ): Promise<Http2Connection> {
-  return new Promise((resolve, reject) => {
-    const address = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 443) };
-    const socket = connect({ ...address, ca: tls.ca, cert: tls.cert, key: tls.key, ALPNProtocols: ["h2"] });
-    const timer = setTimeout(() => fail("the handshake takes too long"), handshakeTimeoutMs);
-    const onClosing = () => fail("the client was closed");
-    function settle(): void {
-      clearTimeout(timer);
-      closing.removeEventListener("abort", onClosing);
-    }
-    function fail(why: string): void {
-      settle();
-      socket.destroy();
-      reject(new NetworkError(`Cannot dial ${host}: ${why}`, { notSent: true }));
-    }
-    closing.addEventListener("abort", onClosing);
-    socket.on("error", (error: Error) => fail(error.message));
-    socket.once("close", () => fail("the connection ended"));
-    socket.once("secureConnect", () => {
-      if (socket.authorized !== true) return fail(String(socket.authorizationError));
-      if (socket.alpnProtocol !== "h2") return fail("it does not speak HTTP/2");
-      settle();
-      socket.setNoDelay(true);
-      takeFlowControl(socket);
-      resolve(join(nodeWire(socket), { role: "client" }));
+  const giveUp = new AbortController();
+  const timer = setTimeout(() => giveUp.abort(new Error("the handshake takes too long")), handshakeTimeoutMs);
+  const onClosing = () => giveUp.abort(new Error("the client was closed"));
+  closing.addEventListener("abort", onClosing);
+  try {
+    const { socket } = await connectTls({
+      host: hostname.replace(/^\[|\]$/g, ""),
+      port: Number(port || 443),
+      tls: { ca, cert, key, ALPNProtocols: ["h2"] },
+      signal: giveUp.signal,
     });
-  });
+    if (socket.authorized === true && socket.alpnProtocol === "h2") return join(nodeWire(socket), { role: "client" });
+    socket.destroy();
+    throw new Error(socket.authorized === true ? "it does not speak HTTP/2" : String(socket.authorizationError));
+  } catch (error) {
+    throw new NetworkError(`Cannot dial ${host}: ${errorMessage(error)}`, { notSent: true });
+  } finally {
+    clearTimeout(timer);
+    closing.removeEventListener("abort", onClosing);
+  }
 }

@@ -18,11 +18,15 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
   const { body, ca, identity } = call;
   const { isTrusted, pinnedCertificates } = await import("./pinned_certificates.ts");
   const pinned = call.insecure === true || url.protocol === "http:" ? [] : pinnedCertificates(ca, hostname);
-  return await new Promise((resolve, reject) => {
+  const { connectTcp } = await import("../node/connect.ts");
+  const place = { host: call.via?.hostname ?? hostname, port: call.via?.port ?? port };
+  const tcp = url.protocol === "http:" ? undefined : await connectTcp(place.host, place.port, call.signal);
+  return await new Promise<Response>((resolve, reject) => {
+    call.signal.throwIfAborted();
     const sent = request({
       method: call.method,
-      host: call.via?.hostname ?? hostname,
-      port: call.via?.port ?? port,
+      ...place,
+      ...tcp && { socket: tcp },
       ...(/^[\d.]+$|:/.test(hostname) ? {} : { servername: hostname }),
       path: `${url.pathname}${url.search}`,
       agent: false,
@@ -63,6 +67,9 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
         if (isTrusted(socket, pinned)) sent.end(body ?? undefined);
         else sent.destroy(new Error(`cannot verify the server's certificate: ${socket.authorizationError}`));
       }));
+  }).catch((error) => {
+    tcp?.destroy();
+    throw error;
   });
 }
 

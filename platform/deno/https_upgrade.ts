@@ -1,10 +1,10 @@
-import { connect as connectTcp } from "node:net";
-import { connect as connectTls, type TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import { errorMessage } from "../../base/errors.ts";
 import { type HttpsUpgrade, NetworkError, type UpgradeAnswer } from "../mod.ts";
 import { encodeHead } from "./http_head.ts";
 import { isTrusted, pinnedCertificates } from "./pinned_certificates.ts";
-import { type FlowControl, takeFlowControl } from "./tls_server.ts";
+import { connectTls } from "./tls_client.ts";
+import type { FlowControl } from "./tls_server.ts";
 import { askForUpgrade } from "./upgrade_client.ts";
 import { TlsBytes } from "./upgraded.ts";
 
@@ -35,8 +35,8 @@ export async function upgradeHttps(call: HttpsUpgrade): Promise<UpgradeAnswer> {
   }
 }
 
-/** Over a TCP socket of our own: only of such a one can the flow be controlled ({@linkcode takeFlowControl}). */
-export function openTls(
+/** Connects to the URL's host, or to `via`, and verifies the server as the call asks. */
+export async function openTls(
   url: URL,
   call: Omit<HttpsUpgrade, "url" | "method" | "headers">,
   alpn: string,
@@ -45,49 +45,25 @@ export function openTls(
   const hostname = url.hostname.replace(/^\[|\]$/g, "");
   const port = url.port === "" ? 443 : Number(url.port);
   const pinned = call.insecure === true ? [] : pinnedCertificates(ca, hostname);
-  return new Promise((resolve, reject) => {
-    const tcp = connectTcp({ host: call.via?.hostname ?? hostname, port: call.via?.port ?? port });
-    let begun: { socket: TLSSocket; flow: FlowControl } | null = null;
-    const onAbort = (): void => fail(signal.reason);
-    const fail = (error: unknown): void => {
-      signal.removeEventListener("abort", onAbort);
-      begun?.socket.destroy();
-      tcp.destroy();
-      reject(
-        signal.aborted
-          ? signal.reason
-          : new NetworkError(`Cannot reach ${url.host}: ${errorMessage(error)}`, { cause: error }),
-      );
-    };
-    signal.addEventListener("abort", onAbort, { once: true });
-    tcp.on("error", fail);
-    tcp.once("connect", () => {
-      tcp.setNoDelay(true);
-      const socket = connectTls({
-        socket: tcp,
-        host: hostname, // what the certificate must show; not where it connects
+  try {
+    const opened = await connectTls({
+      host: call.via?.hostname ?? hostname,
+      port: call.via?.port ?? port,
+      signal,
+      tls: {
+        host: hostname,
         ALPNProtocols: [alpn],
         ...(/^[\d.]+$|:/.test(hostname) ? {} : { servername: hostname }),
         rejectUnauthorized: call.insecure !== true && pinned.length === 0,
         ...(ca === undefined ? {} : { ca }),
         ...(identity === undefined ? {} : { cert: identity.cert, key: identity.key }),
-      });
-      const flow = takeFlowControl(socket);
-      begun = { socket, flow };
-      const onEarlyClose = (): void => fail(new Error("the connection closed"));
-      socket.on("error", (error: Error) => {
-        socket.destroy();
-        fail(error);
-      });
-      socket.once("close", onEarlyClose);
-      socket.once("secureConnect", () => {
-        if (pinned.length > 0 && !isTrusted(socket, pinned)) {
-          return fail(socket.authorizationError);
-        }
-        socket.off("close", onEarlyClose);
-        signal.removeEventListener("abort", onAbort);
-        resolve({ socket, flow });
-      });
+      },
     });
-  });
+    if (pinned.length === 0 || isTrusted(opened.socket, pinned)) return opened;
+    opened.socket.destroy();
+    throw opened.socket.authorizationError;
+  } catch (error) {
+    signal.throwIfAborted();
+    throw new NetworkError(`Cannot reach ${url.host}: ${errorMessage(error)}`, { cause: error });
+  }
 }

@@ -1,6 +1,8 @@
 import { Agent as PlainAgent, type IncomingMessage, request as plainRequest } from "node:http";
 import { Agent, request as secureRequest, type RequestOptions } from "node:https";
+import type { Duplex } from "node:stream";
 import { type HttpClient, type HttpClientOptions, NetworkError } from "../mod.ts";
+import { connectTcp } from "./connect.ts";
 
 /** Sockets of one client; a watch has one to itself for as long as it is open. */
 const maxSockets = 256;
@@ -28,9 +30,26 @@ export function createHttpClient({ tls = {}, overrides = {} }: HttpClientOptions
   };
 }
 
+/** Puts TLS on a socket that is already connected, for the reason given at {@linkcode connectTcp}. */
+class TcpFirstAgent extends Agent {
+  override createConnection(
+    options: RequestOptions & { dialSignal?: AbortSignal },
+    done: (error: Error | null, socket?: Duplex | null) => void,
+  ): undefined {
+    connectTcp(options.host ?? "localhost", Number(options.port ?? 443), options.dialSignal).then((socket) => {
+      try {
+        return super.createConnection({ ...options, ...{ socket } });
+      } catch (error) {
+        socket.destroy();
+        throw error;
+      }
+    }).then((socket) => done(null, socket), done);
+  }
+}
+
 async function createAgent(isSecure: boolean, proxy: string | undefined): Promise<PlainAgent> {
   const options = { keepAlive: true, maxSockets };
-  if (proxy === undefined) return isSecure ? new Agent(options) : new PlainAgent(options);
+  if (proxy === undefined) return isSecure ? new TcpFirstAgent(options) : new PlainAgent(options);
   if (proxy.startsWith("socks5:")) {
     // Go lets a SOCKS proxy resolve the name, which this library does for socks5h only.
     return new (await import("socks-proxy-agent")).SocksProxyAgent(proxy.replace(":", "h:"), options);
@@ -49,7 +68,13 @@ async function send(url: string, init: RequestInit, settings: RequestOptions): P
   if (body !== null) headers["content-length"] = String(body.length);
   const isSecure = url.startsWith("https:");
   return await new Promise((resolve, reject) => {
-    const options = { ...settings, method: init.method ?? "GET", headers: { ...headers, ...settings.headers } };
+    const method = init.method ?? "GET";
+    const options = {
+      ...settings,
+      method,
+      headers: { ...headers, ...settings.headers },
+      dialSignal: signal ?? undefined,
+    };
     let connected = false;
     const request = (isSecure ? secureRequest : plainRequest)(url, options, (response) => {
       const { statusCode: status = 0, headers } = response;
@@ -64,7 +89,7 @@ async function send(url: string, init: RequestInit, settings: RequestOptions): P
     }
     signal?.addEventListener("abort", onAbort, { once: true });
     request.on("socket", (socket) => {
-      connected = !socket.connecting;
+      connected = !socket.connecting && Reflect.get(socket, "secureConnecting") !== true;
       socket.once(isSecure ? "secureConnect" : "connect", () => void (connected = true));
     });
     request.on("error", (cause) => {

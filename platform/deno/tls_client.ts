@@ -1,0 +1,42 @@
+import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
+import { connectTcp } from "../node/connect.ts";
+import { type FlowControl, takeFlowControl } from "./tls_server.ts";
+
+export interface TlsDial {
+  readonly host: string;
+  readonly port: number;
+  /** Its `host` or `servername` is the name that the server's certificate must show. */
+  readonly tls: ConnectionOptions;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Connects and completes the handshake. Rejects with the signal's reason or the socket's error. */
+export async function connectTls(
+  { host, port, tls, signal }: TlsDial,
+): Promise<{ socket: TLSSocket; flow: FlowControl }> {
+  const tcp = await connectTcp(host, port, signal);
+  return await new Promise((resolve, reject) => {
+    let socket: TLSSocket | undefined;
+    const onAbort = () => fail(signal?.reason);
+    const onEarlyClose = () => fail(new Error("the connection closed"));
+    function fail(error: unknown): void {
+      signal?.removeEventListener("abort", onAbort);
+      socket?.destroy();
+      tcp.destroy();
+      reject(error);
+    }
+    try {
+      signal?.throwIfAborted();
+      socket = connect({ host, ...tls, socket: tcp });
+    } catch (error) {
+      return fail(error);
+    }
+    const opened = { socket, flow: takeFlowControl(socket) };
+    signal?.addEventListener("abort", onAbort);
+    socket.on("error", fail).once("close", onEarlyClose).once("secureConnect", () => {
+      opened.socket.off("close", onEarlyClose);
+      signal?.removeEventListener("abort", onAbort);
+      resolve(opened);
+    });
+  });
+}
