@@ -182,7 +182,7 @@ export class TarReader {
     const extended = new Map<string, Uint8Array>();
     for (const [key, value] of this.#records) {
       if (key.startsWith(attributePrefix) && !key.includes("\0")) {
-        extended.set(key.slice(attributePrefix.length), value);
+        extended.set(key.slice(attributePrefix.length).replaceAll("%3D", "=").replaceAll("%25", "%"), value);
       }
     }
     return {

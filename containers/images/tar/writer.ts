@@ -43,7 +43,8 @@ export function encodeEntry(entry: TarEntry): Uint8Array<ArrayBuffer> {
   const { seconds, nanoseconds } = entry.modified;
   if (nanoseconds !== 0 || seconds < 0 || seconds >= octalLimit) records.push(["mtime", utf8(paxTime(entry.modified))]);
   for (const [name, value] of [...entry.extended].sort(([a], [b]) => a < b ? -1 : 1)) {
-    records.push([`SCHILY.xattr.${name}`, value]);
+    // A record's key ends at the first "=", so GNU tar escapes that character.
+    records.push([`SCHILY.xattr.${name.replaceAll("%", "%25").replaceAll("=", "%3D")}`, value]);
   }
   const header = headerOf(entry, types[entry.kind]);
   if (records.length === 0) return header;
