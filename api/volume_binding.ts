@@ -18,6 +18,15 @@ export const bindingMarks = {
 /** Who makes the volumes that are directories on one of the cluster's machines. */
 export const localProvisioner = "sauropod.dev/local";
 
+/**
+ * The name of a local volume's directory in a cluster's `volumes/`; undefined for any other PersistentVolume. The rest of
+ * its `hostPath` only informs people: a copied or moved cluster must find the volume in its own directory.
+ */
+export function localVolumeHandle({ metadata, spec }: Readonly<PersistentVolume>): string | undefined {
+  if (metadata?.annotations?.[bindingMarks.provisionedBy] !== localProvisioner) return undefined;
+  return /\/volumes\/(\w[\w.-]*)$/.exec(spec?.hostPath?.path ?? "")?.[1];
+}
+
 /** On the Node of a machine that joined: its own address in the network of machines. */
 export const machineAnnotation = "sauropod.dev/machine";
 

@@ -68,6 +68,8 @@ export interface KubeletConfig extends RuntimeConfig {
   readonly hasOneUser?: boolean;
   /** hostPath volumes lie in `root/` of its directory, not in the host's `/`. */
   readonly hasOwnRoot?: boolean;
+  /** Absolute. Volumes of the default class are mounted from here, whatever path their PersistentVolumes name. */
+  readonly localVolumesDirectory?: string;
   /** Put on the node when it is registered. */
   readonly taints?: readonly Taint[];
   /** Absolute. Pods described by the files in it run without being asked for. Absent: there are none. */
@@ -151,8 +153,9 @@ class Kubelet {
       new PodCertificates({ client, clock, timers, certificates, warn });
     const nodeRoot = this.#config.hasOwnRoot === true ? `${dataDirectory}/root` : undefined;
     if (nodeRoot !== undefined) await createNodeRoot(disk, nodeRoot, this.#config.nodeName);
+    const roots = { nodeRoot, localVolumesDirectory: this.#config.localVolumesDirectory };
     const volumes = runtime.reachable
-      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi, podCertificates, warn, nodeRoot })
+      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi, podCertificates, warn, ...roots })
       : createSimulatedVolumes(client);
     const serviceInformer = this.#informer<Service & KubeObject>(services, {});
     const server = await network.http.serve({

@@ -4,6 +4,7 @@ import { diskLabel, machineAnnotation, otherDiskLabel } from "../../api/volume_b
 import { must } from "../../base/assert.ts";
 import type { KubeletConfig } from "../../kubelet/mod.ts";
 import { hasDns } from "../addons.ts";
+import { layout } from "../home.ts";
 import { dnsServiceAddress, hasOtherMachines } from "../model/addresses.ts";
 import { tcpEndpoint } from "../model/topology.ts";
 import type { InstanceContext } from "./context.ts";
@@ -28,6 +29,7 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     hasOwnRoot: spec.isolateNodes === true,
     dataDirectory: `${dataDirectory}/data/${instance.name}`,
+    localVolumesDirectory: `${dataDirectory}/${layout.volumes}`,
     clusterDns: hasDns(spec) ? [dnsServiceAddress(spec)] : [],
     tls: identity(worker.node),
     timers: { ...timers.node, alignsHeartbeats: alignsRequests(spec) },

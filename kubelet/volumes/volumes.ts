@@ -1,7 +1,7 @@
 import type { HostPathVolumeSource, PersistentVolume, Pod, Volume } from "../../api/gen/types.ts";
 import { allContainers, podLimits } from "../../api/pods.ts";
 import { integerValue, parseInteger } from "../../api/quantity.ts";
-import { claimNameOf } from "../../api/volume_binding.ts";
+import { claimNameOf, localVolumeHandle } from "../../api/volume_binding.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { KeyedMutex } from "../../platform/async/mod.ts";
@@ -17,6 +17,7 @@ import { varLogOf } from "../runtime/pod_logs.ts";
 import { writeAtomically } from "./atomic_writer.ts";
 import { volumeOfClaim } from "./claims.ts";
 import { checkHostPath } from "./host_path.ts";
+import { findLocalVolume } from "./local_volume.ts";
 import { inNodeRoot } from "./node_root.ts";
 import { giveToGroup, giveToPod, idsHint } from "./ownership.ts";
 import type { PodCertificates } from "./pod_certificates.ts";
@@ -35,6 +36,8 @@ export interface VolumesDeps {
   readonly hasOwners: boolean;
   /** The directory below which hostPath volumes lie; absent: they name the host's own files. */
   readonly nodeRoot?: string | undefined;
+  /** The directory of this machine's local volumes; absent: each is where its PersistentVolume says. */
+  readonly localVolumesDirectory?: string | undefined;
   /** A Warning event of the pod. */
   readonly warn?: (pod: Readonly<Pod>, reason: string, message: string) => void;
   readonly podCertificates?: PodCertificates | undefined;
@@ -164,12 +167,17 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   async function persistent(
     pod: Readonly<Pod>,
     { name, persistentVolumeClaim }: Volume,
-    { metadata, spec = {} }: PersistentVolume,
+    volume: PersistentVolume,
   ): Promise<ReadyVolume> {
+    const { metadata, spec = {} } = volume;
     const { hostPath, local, csi } = spec;
     const readOnly = persistentVolumeClaim?.readOnly === true || csi?.readOnly === true;
     if (csi !== undefined) return await ofDriver({ pod, name: metadata?.name ?? "", spec: { ...spec, csi }, readOnly });
-    if (hostPath !== undefined) return { ...await onHost(name, hostPath), readOnly };
+    if (hostPath !== undefined) {
+      const [handle, directory] = [localVolumeHandle(volume), deps.localVolumesDirectory];
+      if (handle === undefined || directory === undefined) return { ...await onHost(name, hostPath), readOnly };
+      return { kind: "path", path: await findLocalVolume(disk, name, hostPath, `${directory}/${handle}`), readOnly };
+    }
     if (local === undefined) {
       throw new VolumeError(name, `persistentvolume "${metadata?.name}" is of a kind that this node cannot mount`);
     }

@@ -46,6 +46,7 @@ async function withVolumes(
     clock,
     mounts: options.inMemory ? mounts : undefined,
     hasOwners: true,
+    localVolumesDirectory: "/copy/volumes",
   });
   await world.complete(
     body({
@@ -311,3 +312,25 @@ Deno.test("an emptyDir becomes a shared mount when a container asks for propagat
     await setUp(podOf(volumes, { containers: [{ name: "c", volumeMounts }] }));
     assert.deepEqual(shared, [`${root}/a`]);
   }));
+
+Deno.test("a local volume is mounted from this cluster's directory, never from the one that its path names", () => {
+  const objects = {
+    "persistentvolumeclaims/data": { metadata: { uid: "c1" }, spec: { volumeName: "pv" }, status: { phase: "Bound" } },
+    "persistentvolumes/pv": {
+      metadata: { name: "pv", annotations: { "pv.kubernetes.io/provisioned-by": "sauropod.dev/local" } },
+      spec: {
+        claimRef: { namespace: "ns", name: "data", uid: "c1" },
+        hostPath: { path: "/original//volumes/pv", type: "DirectoryOrCreate" },
+      },
+    },
+  };
+  return withVolumes(objects, { inMemory: false }, async ({ setUp, disk, mode }) => {
+    const pod = podOf([{ name: "v", persistentVolumeClaim: { claimName: "data" } }]);
+    const own = { kind: "path", path: "/copy/volumes/pv", readOnly: false };
+    assert.deepEqual([(await setUp(pod)).get("v"), await mode(own.path)], [own, "777"]);
+    await disk.mkdir("/original/volumes/pv");
+    assert.deepEqual((await setUp(pod)).get("v"), own);
+    await disk.remove(own.path, { recursive: true });
+    await assert.rejects(setUp(pod), /outside this cluster: copy or move them to \/copy\/volumes\/pv/);
+  });
+});
