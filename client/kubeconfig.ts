@@ -6,6 +6,7 @@ export interface KubeContext {
   readonly ca: string;
   readonly cert: string;
   readonly key: string;
+  readonly namespace?: string;
 }
 
 type Fields = Record<string, unknown>;
@@ -15,7 +16,7 @@ type Fields = Record<string, unknown>;
  * else it holds stays, in its order. @param config the parsed file, or null for none
  */
 export function mergeContext(config: unknown, context: KubeContext): Fields {
-  const { name, server } = context;
+  const { name, server, namespace } = context;
   const base = fieldsOf(config);
   return {
     ...base,
@@ -30,7 +31,7 @@ export function mergeContext(config: unknown, context: KubeContext): Fields {
       name,
       user: { "client-certificate-data": base64(context.cert), "client-key-data": base64(context.key) },
     }),
-    contexts: put(base["contexts"], { name, context: { cluster: name, user: name } }),
+    contexts: put(base["contexts"], { name, context: { cluster: name, user: name, ...namespace && { namespace } } }),
     "current-context": name,
   };
 }

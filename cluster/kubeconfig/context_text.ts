@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { isAlias, isScalar, isSeq, type Pair, stringify } from "yaml";
+import { record } from "../../base/json.ts";
 import { type KubeContext, mergeContext } from "../../client/mod.ts";
 import {
   afterColon,
@@ -82,11 +83,13 @@ export function takeContext(text: string, name: string, undo: Undo | null): stri
   return result;
 }
 
-/** The embedded CA certificate (base64) of the cluster entry of that name; null: there is none. */
-export function authorityOf(text: string, name: string): string | null {
-  const cluster = entries(readTextMap(text).value, "clusters").find((each) => each["name"] === name)?.["cluster"];
-  const data = (cluster as Fields | null | undefined)?.["certificate-authority-data"];
-  return typeof data === "string" ? data : null;
+/** The cluster, the context and the user of that name in a kubeconfig; each is absent if there is no such entry. */
+export function entriesNamed(text: string, name: string): { cluster?: Fields; context?: Fields; user?: Fields } {
+  const { value } = readTextMap(text);
+  return Object.fromEntries(lists.flatMap((list) => {
+    const [field, entry] = [list.slice(0, -1), entries(value, list).find((each) => each["name"] === name)];
+    return entry === undefined ? [] : [[field, record(entry[field])]];
+  }));
 }
 
 /** Whether the text is a kubeconfig without any cluster, context and user. */

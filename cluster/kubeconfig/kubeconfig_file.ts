@@ -1,9 +1,9 @@
 import { createPrivateKey } from "node:crypto";
 import { stringify } from "yaml";
 import { type KubeContext, mergeContext } from "../../client/mod.ts";
-import { CliError } from "../errors.ts";
+import { CliError, failedError } from "../errors.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../home.ts";
-import { addContext, authorityOf, currentOf, holdsNothing, takeContext, type Undo } from "./context_text.ts";
+import { addContext, currentOf, entriesNamed, holdsNothing, takeContext, type Undo } from "./context_text.ts";
 import {
   callersKubeconfig,
   cannotChange,
@@ -15,6 +15,7 @@ import {
   writeKubeconfigText,
 } from "./files.ts";
 import { withKubeconfigLock } from "./lock.ts";
+import { type EntryOwner, ownerOfEntries } from "./ownership.ts";
 import { readTextMap, YamlTextError } from "./splice.ts";
 import { balancerUrl } from "../model/addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
@@ -70,6 +71,7 @@ export async function writeKubeconfig(
   const path = await pathForNew(paths);
   if (path === undefined) return;
   const context = { ...await contextOf(spec), server: options.server ?? balancerUrl(spec) };
+  await requireNoForeignEntries(spec.name, context.name);
   // One file alone has it: kubectl reads the first that does.
   for (const other of paths) if (other !== path) await takeFrom(other, spec.name).catch(() => {});
   await mergeInto(path, context, spec.name, layout.kubeconfigUndo);
@@ -81,7 +83,13 @@ export async function writeKubeconfig(
 async function mergeInto(path: string, context: KubeContext, name: string, recordFile: string): Promise<void> {
   await withKubeconfigLock(path, async () => {
     const { text, without, isOurs } = await look(path, name);
-    const added = change(path, () => addContext(without, context));
+    // The user may have chosen a namespace since the last start.
+    const isOwn = await ownerIn(path, name, context.name) === "this cluster";
+    const namespace = isOwn ? entriesNamed(text ?? "", context.name).context?.["namespace"] : undefined;
+    const added = change(
+      path,
+      () => addContext(without, { ...context, ...typeof namespace === "string" && { namespace } }),
+    );
     const record: Merged = { path: await realPath(path), isOurs: isOurs || text === null, undo: added.undo };
     await writeTextAtomic(`${dataDirectory(name)}/${recordFile}`, JSON.stringify(record));
     if (added.text !== text) await writeKubeconfigText(path, added.text);
@@ -90,15 +98,16 @@ async function mergeInto(path: string, context: KubeContext, name: string, recor
 
 /**
  * To be asked before a cluster is made or started. @param spec null: not made yet
+ * @param kindName of a cluster that is not made yet
  * @throws CliError when {@linkcode writeKubeconfig} could not merge the cluster's context
  */
-export async function requireMergeable(name: string, spec: ClusterSpec | null): Promise<void> {
-  const context = spec === null
-    ? { name: await contextNameOf(name), server: "", ca: "", cert: "", key: "" }
-    : await contextOf(spec);
+export async function requireMergeable(name: string, spec: ClusterSpec | null, kindName?: string): Promise<void> {
+  const newName = kindName === undefined ? await contextNameOf(name) : contextName({ name, kindName });
+  const context = spec === null ? { name: newName, server: "", ca: "", cert: "", key: "" } : await contextOf(spec);
+  await requireNoForeignEntries(name, context.name);
   for (const path of [await pathForNew(kubeconfigPaths()), callersKubeconfig()]) {
     if (path === undefined) continue;
-    const { text, without } = await look(path, name);
+    const { text, without } = await look(path, name, context.name);
     const added = change(path, () => addContext(without, context));
     if (added.text !== text) await requireWritable(path);
   }
@@ -135,7 +144,10 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
   const merged = (await readRecords(dataDirectory(name))).map(({ path }) => path);
   for (const path of new Set([...kubeconfigPaths(), ...merged])) {
     try {
-      if (!await isAnothersContext(path, name)) await takeFrom(path, name);
+      const owner = await ownerIn(path, name, await contextNameOf(name));
+      // The user may have deleted some of the entries that were merged into this file, or all but `current-context`.
+      const isLeftOver = ["unknown", "none"].includes(owner) && merged.includes(await realPath(path));
+      if (owner === "this cluster" || isLeftOver) await takeFrom(path, name);
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
       // Of a file that cannot be read it is known only from the record whether the context ever was in it.
@@ -147,14 +159,27 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
   return problems;
 }
 
-/** Clusters of different homes may have one name and share a kubeconfig. Their CA certificates tell them apart. */
-async function isAnothersContext(path: string, name: string): Promise<boolean> {
+/** @param name of the cluster @throws CliError if the file cannot be read */
+async function ownerIn(path: string, name: string, context: string): Promise<EntryOwner> {
   const text = await readKubeconfig(path);
-  const context = await contextNameOf(name);
-  if (text === null || !text.includes(context)) return false;
-  const theirs = change(path, () => authorityOf(text, context));
-  const ours = await readTextIfPresent(`${dataDirectory(name)}/${layout.pki}/ca.crt`);
-  return theirs !== null && theirs !== btoa(ours ?? "");
+  if (text === null || !text.includes(context)) return "none";
+  const ownCa = await readTextIfPresent(`${dataDirectory(name)}/${layout.pki}/ca.crt`);
+  return change(path, () => ownerOfEntries(text, context, ownCa));
+}
+
+/**
+ * Another program's entry may hold the only copy of its credentials. In any file of `KUBECONFIG` it would also hide ours,
+ * or be hidden by it. The context of another home's cluster is taken over: that cluster's `start` writes it again.
+ */
+async function requireNoForeignEntries(name: string, context: string): Promise<void> {
+  for (const path of [...kubeconfigPaths(), callersKubeconfig()]) {
+    // A file that cannot be read is never changed.
+    if (path === undefined || await ownerIn(path, name, context).catch(() => "none") !== "another program") continue;
+    throw failedError(`The kubeconfig ${path} has an entry named ${context} that Sauropod did not write`, {
+      hint: "choose another --name, or set KUBECONFIG to another file; if that cluster is gone: " +
+        ["context", "cluster", "user"].map((kind) => `kubectl config delete-${kind} ${context}`).join("; "),
+    });
+  }
 }
 
 async function takeFrom(path: string, name: string): Promise<void> {
@@ -196,12 +221,13 @@ function parseRecord(text: string | null): Merged | null {
 async function look(
   path: string,
   name: string,
+  given?: string,
 ): Promise<{ text: string | null; without: string | null; isOurs: boolean }> {
   const text = await readKubeconfig(path);
   const real = await realPath(path);
   const merged = (await readRecords(dataDirectory(name))).find((record) => record.path === real);
   if (text === null) return { text, without: null, isOurs: true };
-  const context = await contextNameOf(name);
+  const context = given ?? await contextNameOf(name);
   const without = change(path, () => takeContext(text, context, merged?.undo ?? null));
   return { text, without, isOurs: merged?.isOurs ?? false };
 }

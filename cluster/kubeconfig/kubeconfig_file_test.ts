@@ -7,7 +7,7 @@ import {
   requireMergeable,
   writeKubeconfig,
 } from "./kubeconfig_file.ts";
-import { createSigningKey } from "../pki/authority.ts";
+import { createAuthority, createSigningKey } from "../pki/authority.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 
 const spec: ClusterSpec = {
@@ -154,4 +154,51 @@ Deno.test("renewInKubeconfigs() replaces the certificates alone, and the text fr
   home.write("config", home.read("config").replace("current-context: other", "current-context: sauropod-x"));
   await removeKubeconfig("x");
   assert.equal(home.read("config"), theirs);
+});
+
+Deno.test("entries that another program wrote are neither replaced nor removed, in any file of KUBECONFIG", async () => {
+  const realKind = btoa((await createAuthority("kubernetes")).cert);
+  const foreign = [
+    `clusters: [{name: sauropod-x, cluster: {certificate-authority-data: ${realKind}}}]`,
+    "clusters: [{name: sauropod-x, cluster: {certificate-authority: /ca.crt}}]",
+    "users: [{name: sauropod-x, user: {token: only-copy}}]",
+    "contexts: [{name: sauropod-x, context: {cluster: production, user: me}}]",
+  ];
+  for (const text of foreign) {
+    for (const file of ["a", "b"]) {
+      await using home = new Home("a", "b");
+      home.write("a", theirs);
+      home.write(file, text);
+      const before = [home.read("a"), home.read(file)];
+      await assert.rejects(requireMergeable("x", null), /entry named sauropod-x that Sauropod did not write/);
+      await assert.rejects(writeKubeconfig(spec, { merge: true }), /did not write/);
+      assert.deepEqual(await removeKubeconfig("x"), []);
+      assert.deepEqual([home.read("a"), home.read(file)], before, text);
+    }
+  }
+});
+
+Deno.test("requireMergeable() knows the context of a kind cluster that is not made yet", async () => {
+  await using home = new Home("config");
+  home.write("config", "users: [{name: kind-demo, user: {token: only-copy}}]");
+  await assert.rejects(requireMergeable("kind-demo", null, "demo"), /entry named kind-demo/);
+});
+
+Deno.test("the context of another Sauropod cluster is taken over by a start, and left by a removal", async () => {
+  await using home = new Home("config");
+  const ca = btoa((await createAuthority("sauropod-x-ca")).cert);
+  const text = `clusters: [{name: sauropod-x, cluster: {certificate-authority-data: ${ca}}}]\n`;
+  home.write("config", text);
+  await removeKubeconfig("x");
+  assert.equal(home.read("config"), text);
+  await writeKubeconfig(spec, { merge: true });
+  assert.ok(!home.read("config").includes(ca));
+});
+
+Deno.test("writeKubeconfig() keeps the namespace that the user has chosen", async () => {
+  await using home = new Home("config");
+  await writeKubeconfig(spec, { merge: true });
+  home.write("config", home.read("config").replace(/( +)user: sauropod-x\n/, "$&$1namespace: shop\n"));
+  await writeKubeconfig(spec, { merge: true });
+  assert.match(home.read("config"), /namespace\W+shop/);
 });

@@ -68,7 +68,7 @@ export async function createCluster(
   options: CreateOptions & { readonly mergeKubeconfig: boolean },
   platform: Platform,
 ): Promise<ClusterSpec> {
-  if (options.mergeKubeconfig) await requireMergeable(checkName(request.name), null);
+  if (options.mergeKubeconfig) await requireMergeable(checkName(request.name), null, request.kindName);
   return await create(request.name, (claims) => provision(request, claims), options, platform);
 }
 
