@@ -1,25 +1,23 @@
+import {
+  readRestoredStore,
+  type RestoredStore,
+  restoreWarnings,
+  seedMembers,
+} from "../cluster/backup/restored_store.ts";
 import { finishExchange } from "../cluster/lifecycle/exchange.ts";
 import { failedError } from "../cluster/errors.ts";
 import { withStore } from "../cluster/reshape/members.ts";
 import { absolute } from "../cluster/user_file.ts";
-import {
-  type BackupSummary,
-  readBackup,
-  readState,
-  type RestoredState,
-  saveBackup,
-  seedMember,
-  StoreError,
-} from "../store/mod.ts";
-import { DiskError, type Platform } from "../platform/mod.ts";
+import { type BackupSummary, readBackup, saveBackup, StoreError } from "../store/mod.ts";
+import { DiskError } from "../platform/mod.ts";
 import { lockLifecycle } from "../cluster/directory.ts";
 import { dataDirectory } from "../cluster/home.ts";
 import { askStatus, liveControl, requireRunning, stopProcesses, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { hasPodNetwork } from "../cluster/model/runtimes.ts";
-import { serviceCidr, storeMembers, storeName } from "../cluster/model/addresses.ts";
+import { serviceCidr } from "../cluster/model/addresses.ts";
 import { requireOthersStopped } from "../cluster/machines/overview.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
-import { memberDirectory, reseedStore } from "../cluster/components/store_data.ts";
+import { reseedStore } from "../cluster/components/store_data.ts";
 import { note, print, progress } from "./output.ts";
 import { up, type UpOptions } from "./up.ts";
 
@@ -64,9 +62,16 @@ export async function snapshotRestore(file: string, options: UpOptions): Promise
   const platform = toolPlatform();
   const path = absolute(file);
   // Read before anything is made: a file that is no good must leave nothing behind.
-  const restored = await told(() => readState(platform.disk, path));
-  await up({ ...options, seed: (spec) => seed(spec, restored, platform) });
-  announce(restored);
+  await told(() => readBackup(platform.disk, path));
+  let restored: RestoredStore | undefined;
+  const seed = (spec: ClusterSpec) =>
+    told(async () => {
+      restored = await readRestoredStore({ path, directory: null }, spec, platform);
+      await seedMembers(dataDirectory(spec.name), spec, restored, platform);
+      warn(spec, restored);
+    });
+  await up({ ...options, seed });
+  if (restored !== undefined) announce(restored);
 }
 
 /** Puts the snapshot in place of what a stopped cluster's stores hold. */
@@ -80,31 +85,25 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
       hint: `deno task cluster stop --name ${spec.name}`,
     });
   }
-  const restored = await told(() => readState(platform.disk, path));
+  const { clusterId } = await told(() => readBackup(platform.disk, path));
   await requireOthersStopped(spec, platform);
   await stopProcesses(spec.name, platform); // members that a killed supervisor has left running
   await finishExchange(spec.name, platform);
-  const former = await told(() => reseedStore(platform.disk, dataDirectory(spec.name), restored));
+  const root = dataDirectory(spec.name);
+  const saved = { path, directory: clusterId === spec.clusterId ? root : null };
+  const restored = await told(() => readRestoredStore(saved, spec, platform));
+  const former = await told(() => reseedStore(platform.disk, root, restored.state));
   for (const directory of former) await platform.disk.remove(directory, { recursive: true });
-  noteForeignAddresses(spec, restored);
+  warn(spec, restored);
   announce(restored);
   progress(`Next: deno task cluster start --name ${spec.name}`);
 }
 
-async function seed(spec: ClusterSpec, restored: RestoredState, platform: Platform): Promise<void> {
-  const { clusterId } = spec;
-  const memberIds = storeMembers(spec).map(storeName);
-  await told(() =>
-    Promise.all(memberIds.map((id) => {
-      const member = { clusterId, id, memberIds, dataDirectory: memberDirectory(dataDirectory(spec.name), id) };
-      return seedMember(member, restored, platform.disk);
-    }))
-  );
-  noteForeignAddresses(spec, restored);
-}
-
-function noteForeignAddresses(spec: ClusterSpec, restored: RestoredState): void {
-  if (restored.summary.note !== addressNote(spec)) {
+function warn(spec: ClusterSpec, restored: RestoredStore): void {
+  const { summary } = restored.state;
+  const isCopy = summary.clusterId !== spec.clusterId;
+  for (const line of restoreWarnings(restored, { spec, root: dataDirectory(spec.name), isCopy })) note(line);
+  if (summary.note !== addressNote(spec)) {
     const own = serviceCidr(spec);
     note(`Services keep their cluster IPs, which are outside this cluster's range (${own}): recreate them`);
   }
@@ -117,7 +116,7 @@ function requireOwnStore(spec: ClusterSpec): void {
   });
 }
 
-function announce({ summary, revision }: RestoredState): void {
+function announce({ state: { summary, revision } }: RestoredStore): void {
   progress(`Restored ${summary.pairs} keys of revision ${summary.revision}; revisions continue from ${revision}`);
 }
 

@@ -15,6 +15,7 @@ import { overlap } from "../network/ranges.ts";
 import { reserveSlice } from "../network/slices.ts";
 import { linkWith, whyNotFree, whyNotHoldable } from "../network/virtual_ip.ts";
 import { clusterNames, readSpec } from "../spec_file.ts";
+import { backupDirectory, scheduledBackups } from "./schedule.ts";
 
 export interface Destination {
   readonly name: string;
@@ -37,12 +38,7 @@ export async function adaptSpec(saved: ClusterSpec, destination: Destination): P
     storeId: crypto.randomUUID(),
     listen,
     virtualIp: await virtualIpFor(isolated, listen, destination),
-    // The context's name follows from it, and `kind delete cluster` must not come to own another's cluster.
-    kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
-    // A copy of a hub must not manage the original's members.
-    federation: name === saved.name ? saved.federation : undefined,
-    // Kubeconfigs that were handed out stay valid.
-    port: present?.clusterId === saved.clusterId ? present.port : saved.port,
+    ...await survivingSettings(saved, destination),
   });
   await requireFreeAddresses(spec, present);
   // A store that is restored here replaces the one of all machines, which must not be a working one.
@@ -50,6 +46,32 @@ export async function adaptSpec(saved: ClusterSpec, destination: Destination): P
     if (each !== null) await requireOthersStopped(each, toolPlatform(), present?.listen);
   }
   return asOnlyMachine(spec, storeIdOf(saved));
+}
+
+/** The one list of the settings that a restore does not simply take from the backup (docs/backup-and-upgrade.md). */
+async function survivingSettings(saved: ClusterSpec, { name, present, tell }: Destination) {
+  const isSameCluster = present?.clusterId === saved.clusterId;
+  return {
+    // The context's name follows from it, and `kind delete cluster` must not come to own another's cluster.
+    kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
+    // A copy of a hub must not manage the original's members.
+    federation: isSameCluster ? present.federation : name === saved.name ? saved.federation : undefined,
+    // Kubeconfigs that were handed out stay valid.
+    port: isSameCluster ? present.port : saved.port,
+    backupSchedule: present !== null ? present.backupSchedule : await resumedSchedule({ ...saved, name }, tell),
+  };
+}
+
+/** The schedule may have been changed since the backup, and its older `keep` must not remove what a later one kept. */
+async function resumedSchedule(spec: ClusterSpec, tell: Destination["tell"]): Promise<ClusterSpec["backupSchedule"]> {
+  const { length } = await scheduledBackups(spec);
+  if (!spec.backupSchedule) {
+    if (length > 0) tell("The backup is from a time without a backup schedule: backup schedule sets one again");
+    return spec.backupSchedule;
+  }
+  const keep = Math.max(spec.backupSchedule.keep, length);
+  tell(`The backup's schedule applies again, and keeps ${keep} backups in ${backupDirectory(spec)}`);
+  return { ...spec.backupSchedule, keep };
 }
 
 function listenAddressFor(saved: ClusterSpec, { listen, present, tell }: Destination): string | undefined {

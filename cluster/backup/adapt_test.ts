@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { ClusterSpec } from "../model/spec.ts";
 import { parseSpec } from "../spec_file.ts";
 import { ScratchHome, specText } from "../testing.ts";
 import { adaptSpec } from "./adapt.ts";
@@ -16,4 +17,17 @@ Deno.test("adaptSpec() keeps the virtual IP unless the restored cluster is rootl
     const restored = await adaptSpec(saved, { name: "a", present: saved, listen: undefined, tell() {} });
     assert.equal(restored.virtualIp, expected);
   }
+});
+
+Deno.test("adaptSpec() keeps the backup schedule in force, and never resumes one that would remove backups", async () => {
+  const files = [1, 2, 3].map((day) => [`.backups/a/c-2026-01-0${day}T00.00.00Z.backup`, ""]);
+  using _home = new ScratchHome(Object.fromEntries(files));
+  const withKeep = (keep?: number) =>
+    parseSpec(specText("a", { slice: 199, ...keep && { backupSchedule: { everyMs: 60_000, keep } } }), "");
+  const keepAfter = async (saved: ClusterSpec, present: ClusterSpec | null) =>
+    (await adaptSpec(saved, { name: "a", present, listen: undefined, tell() {} })).backupSchedule?.keep;
+  assert.equal(await keepAfter(withKeep(), withKeep(5)), 5);
+  assert.equal(await keepAfter(withKeep(1), withKeep(5)), 5);
+  assert.equal(await keepAfter(withKeep(1), withKeep()), undefined);
+  assert.equal(await keepAfter(withKeep(1), null), 3);
 });

@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
-import { encodeEntry, plainEntry, type TarEntry } from "../../containers/mod.ts";
+import { encodeEntry, plainEntry, type TarEntry, TarReader } from "../../containers/mod.ts";
 import { loadArchives } from "../../platform/deno/mod.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import type { FileTree } from "../../platform/mod.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { appendDocument, appendStream, seal, verifyBackup } from "./archive.ts";
 import { runFileJob } from "./file_jobs.ts";
 import { entryNames, formatVersion, type Manifest } from "./format.ts";
-import { walk } from "./pack.ts";
+import { fingerprint, walk } from "./pack.ts";
 
 const spec: ClusterSpec = {
   version: 1,
@@ -68,7 +69,8 @@ Deno.test(
     mkdir -p from/volumes/a/empty from/volumes/.drafts from/logs from/data/store-0 from/data/kubelet-w/pods
     cd from/volumes/a
     echo one >.wh.not-a-whiteout; echo two >"$(printf 'latin\\351\\nline')"; echo three >${"n".repeat(200)}
-    ln .wh.not-a-whiteout second-name; ln -s /etc/passwd link; mkfifo fifo; chmod 4710 second-name
+    ln .wh.not-a-whiteout second-name; ln -s /etc/passwd link; mkfifo fifo; ln -P link link-twin; ln fifo fifo-twin
+    chmod 4710 second-name
     printf x >holes; truncate -s 3M holes; printf y >>holes; truncate -s 5M holes
     [ "$(id -u)" != 0 ] || chown 999:998 empty`);
     await scratch.save();
@@ -157,4 +159,32 @@ Deno.test(skipIf(missing, "walk() stays in a directory that a pod swaps for a li
   } finally {
     tree.close();
   }
+});
+
+Deno.test(
+  skipIf(missing, "fingerprint() differs after a write that changes no time, as one through mmap"),
+  async () => {
+    using scratch = new Scratch();
+    await scratch.sh("mkdir -p volumes/a; echo 1 >volumes/a/db");
+    const tree = (await loadArchives()).openTree(scratch.path);
+    const withContent = (real: FileTree, text: string): FileTree => ({
+      ...real,
+      openDirectory: (name) => withContent(real.openDirectory(name), text),
+      read: () => utf8(text),
+    });
+    try {
+      assert.equal(fingerprint(withContent(tree, "1\n")), fingerprint(tree));
+      assert.notEqual(fingerprint(withContent(tree, "2\n")), fingerprint(tree));
+    } finally {
+      tree.close();
+    }
+  },
+);
+
+Deno.test("an extended attribute with = or % in its name comes back under that name", () => {
+  const extended = new Map([["user.a=b", utf8("c")], ["user.%3D", utf8("d")]]);
+  let found: TarEntry | undefined;
+  const reader = new TarReader({ entry: (entry) => void (found = entry), data() {}, end() {} });
+  reader.write(encodeEntry({ ...plainEntry({ path: "f", kind: "file" }), extended }));
+  assert.deepEqual(found?.extended, extended);
 });

@@ -19,7 +19,7 @@ export interface FileJob {
   readonly file: string;
 }
 
-/** @returns the fingerprint of the directory; null after `unpack` */
+/** @returns the fingerprint of the directory; after `unpack`, a sentence about what was left out, or null */
 export async function runFileJob(spec: ClusterSpec, job: FileJob): Promise<string | null> {
   // A scheduled backup runs in the cluster's own user namespace.
   if (!isRootless(spec) || Deno.uid() === 0) return await runHere(job);
@@ -51,6 +51,5 @@ async function runHere({ action, directory, file }: FileJob): Promise<string | n
   }
   const writer = held.adopt(new TreeWriter(tree), (each) => each.abandon());
   readArchive(file, writer);
-  writer.finish();
-  return null;
+  return writer.finish();
 }

@@ -1,13 +1,13 @@
 /** What a backup reads from the stored objects, and what a restore changes in them. They are JSON unless encrypted. */
+import { normalize } from "node:path";
 import { encodeJson, parseJsonBytes } from "../../api/codec/json.ts";
 import type { Node, PersistentVolume, Pod } from "../../api/gen/types.ts";
 import { dig, items, record, text } from "../../api/json_value.ts";
-import { machineAnnotation } from "../../api/volume_binding.ts";
+import { diskLabel, localVolumeHandle, machineAnnotation } from "../../api/volume_binding.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { readBackup } from "../../store/mod.ts";
 import type { KeyValue } from "../../store/types.ts";
-import { failedError } from "../errors.ts";
 import { layout } from "../home.ts";
 import { isReady } from "../model/ready.ts";
 
@@ -19,6 +19,8 @@ const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
       .map((resource) => [resource, ["spec", "template", "spec"]]),
   ),
 };
+
+const encryptionPrefix = "k8s:enc:";
 
 function resourceOf({ key }: KeyValue): string {
   return fromUtf8(key).split("/")[2] ?? "";
@@ -51,43 +53,47 @@ interface JoinedNode {
   readonly address: string;
 }
 
+export interface RewriteTarget {
+  /** The directory of the cluster that was saved; null: the file does not say. */
+  readonly savedDirectory: string | null;
+  /** The directory of the restored cluster. */
+  readonly directory: string;
+  /** Whether a node's kubelet starts with the restored cluster. */
+  readonly isLocalNode: (node: string) => boolean;
+  /** Set if the backup is of a machine that had joined, and other machines can reach this one. */
+  readonly joined: JoinedNode | null;
+}
+
+/** The end of a path that leads into a provisioned volume of any cluster. */
+const provisionedPath = /\/volumes\/(pvc-[0-9a-f-]{36}(?:\/.*)?)$/;
+
+/** Adapts stored objects to the restored cluster, and collects what the restore has to wait for or report. */
 export class ObjectRewriter {
   /** The UIDs of the pods that were Ready when the backup was taken. */
   readonly readyPods = new Set<string>();
-  readonly #from: string;
-  readonly #to: string;
-  readonly #localNodes: (node: string) => boolean;
-  readonly #joined: JoinedNode | null;
+  /** The machine of each local volume, by its handle; "" is the cluster's first machine. */
+  readonly localVolumes = new Map<string, string>();
+  /** The names of the PersistentVolumes whose data lie outside the cluster's directory. */
+  readonly externalVolumes = new Set<string>();
+  hasEncryptedObjects = false;
+  readonly #target: RewriteTarget;
 
-  /**
-   * @param directories of the cluster
-   * @param localNodes whether a node's kubelet starts with the restored cluster
-   * @param joined where the backup is of a machine that had joined, and other machines can reach this one
-   */
-  constructor(
-    directories: { readonly from: string; readonly to: string },
-    localNodes: (node: string) => boolean,
-    joined: JoinedNode | null = null,
-  ) {
-    this.#joined = joined;
-    this.#from = `${directories.from}/${layout.volumes}/`;
-    this.#to = `${directories.to}/${layout.volumes}/`;
-    this.#localNodes = localNodes;
+  constructor(target: RewriteTarget) {
+    this.#target = target;
   }
 
-  /** @throws CliError */
   rewrite(kv: KeyValue): Uint8Array {
-    const resource = resourceOf(kv);
+    const [resource, { joined }] = [resourceOf(kv), this.#target];
+    this.hasEncryptedObjects ||= fromUtf8(kv.value.subarray(0, encryptionPrefix.length)) === encryptionPrefix;
     // The apiserver has validated what it stored.
     if (resource === "pods") return this.#notReady(objectOf(kv) as Pod | null) ?? kv.value;
-    if (this.#joined !== null && ["minions", "nodes"].includes(resource)) return readdressed(kv, this.#joined);
-    if (resource !== "persistentvolumes" || this.#from === this.#to) return kv.value;
-    return this.#moved(objectOf(kv) as PersistentVolume | null) ?? kv.value;
+    if (resource === "persistentvolumes") return this.#moved(objectOf(kv) as PersistentVolume | null) ?? kv.value;
+    return joined !== null && ["minions", "nodes"].includes(resource) ? readdressed(kv, joined) : kv.value;
   }
 
   /** No container runs yet: `kubectl wait` and Services must not take the old status for a new one. */
   #notReady(pod: Pod | null): Uint8Array | null {
-    if (pod === null || !isReady(pod) || !this.#localNodes(pod.spec?.nodeName ?? "")) return null;
+    if (pod === null || !isReady(pod) || !this.#target.isLocalNode(pod.spec?.nodeName ?? "")) return null;
     if (pod.metadata?.deletionTimestamp === undefined) this.readyPods.add(pod.metadata?.uid ?? "");
     const conditions = pod.status?.conditions?.map((each) =>
       ["Ready", "ContainersReady"].includes(each.type) ? { ...each, status: "False" } : each
@@ -96,16 +102,29 @@ export class ObjectRewriter {
     return encodeJson({ ...pod, status: { ...pod.status, conditions, containerStatuses } });
   }
 
+  /**
+   * Kubelets find a provisioned volume by its handle, so its path only informs people. A PersistentVolume that a user has
+   * written for a directory in `volumes/` is mounted by its path.
+   */
   #moved(volume: PersistentVolume | null): Uint8Array | null {
-    if (volume === null) {
-      throw failedError(`The backup's PersistentVolumes are encrypted, so they cannot be moved out of ${this.#from}`, {
-        hint: "restore it with the SAUROPOD_HOME and the name that it was saved with",
-      });
-    }
-    const hostPath = volume.spec?.hostPath;
-    if (hostPath?.path.startsWith(this.#from) !== true) return null;
-    const path = this.#to + hostPath.path.slice(this.#from.length);
-    return encodeJson({ ...volume, spec: { ...volume.spec, hostPath: { ...hostPath, path } } });
+    if (volume === null) return null;
+    const handle = localVolumeHandle(volume);
+    const machine = volume.metadata?.annotations?.[diskLabel] ?? "";
+    if (handle !== undefined) this.localVolumes.set(handle, machine);
+    const field = volume.spec?.local === undefined ? "hostPath" : "local";
+    const source = volume.spec?.[field];
+    const relativePath = handle ?? this.#belowSavedVolumes(source?.path ?? "");
+    if (relativePath === undefined) this.externalVolumes.add(volume.metadata?.name ?? "");
+    if (relativePath === undefined || (machine !== "" && machine !== this.#target.joined?.node)) return null;
+    const path = `${this.#target.directory}/${layout.volumes}/${relativePath}`;
+    return encodeJson({ ...volume, spec: { ...volume.spec, [field]: { ...source, path } } });
+  }
+
+  #belowSavedVolumes(path: string): string | undefined {
+    const { savedDirectory } = this.#target;
+    if (savedDirectory === null) return provisionedPath.exec(normalize(path))?.[1];
+    const prefix = normalize(`${savedDirectory}/${layout.volumes}/`);
+    return normalize(path).startsWith(prefix) ? normalize(path).slice(prefix.length) : undefined;
   }
 }
 

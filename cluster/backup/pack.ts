@@ -43,43 +43,46 @@ export function* contentOf({ parent, name, info }: FoundFile): Generator<Uint8Ar
 
 const isSaved = (path: string) => ownerOf(path) !== null;
 
-/** Equal at two times if no file was written, added or removed in between. Null: one went while it was read. */
+/**
+ * A digest of all saved files. Two passes with one digest have read the same files, so these are of the moment between
+ * them. Content counts too, because a write through mmap changes no time. Null: a file went while it was read.
+ */
 export function fingerprint(tree: FileTree): string | null {
-  const hash = createHash("sha256");
-  return unlessChanged(() => {
-    for (const { path, info } of walk(tree, isSaved)) {
-      // A directory's time also changes with entries that are not saved.
-      hash.update(JSON.stringify([path, info.kind === "directory" ? info.inode : info]));
-    }
-    return hash.digest("hex");
-  });
+  return pack(tree, () => {});
 }
 
-/** Writes the tar entries. @returns the {@linkcode fingerprint} afterwards */
-export function pack(tree: FileTree, write: (bytes: Uint8Array) => void): string | null {
+/** Writes the tar entries. @returns the {@linkcode fingerprint} of what was written */
+export function pack(tree: FileTree, output: (bytes: Uint8Array) => void): string | null {
   const firstNames = new Map<string, string>();
+  const hash = createHash("sha256");
   return unlessChanged(() => {
     for (const found of walk(tree, isSaved)) {
       const { parent, name, path, info, info: { kind } } = found;
       if (kind === "socket") continue;
+      // A directory's time also changes with entries that are not saved.
+      hash.update(JSON.stringify([path, kind === "directory" ? info.inode : info]));
       const isOfPods = ownerOf(path) === "pods";
       if (!isOfPods && kind !== "file" && kind !== "directory") {
         throw failedError(`Cannot save ${textOfTar(path)} of the cluster's directory: it is a link or a special file`);
       }
-      const first = isOfPods && kind === "file" && info.names > 1 ? firstNames.getOrInsert(info.inode, path) : path;
+      const hasHardLinks = isOfPods && kind !== "directory" && info.names > 1;
+      const first = hasHardLinks ? firstNames.getOrInsert(info.inode, path) : path;
       if (first !== path) {
-        write(encodeEntry(plainEntry({ path, kind: "name", link: first })));
+        output(encodeEntry(plainEntry({ path, kind: "name", link: first })));
         continue;
       }
       // As in a user namespace, so that root and any other user can restore it.
       const owner = tree.privileged ? {} : { uid: 0, gid: 0 };
       const link = kind === "link" ? parent.readLink(name) : "";
-      write(encodeEntry({ ...info, ...owner, path, kind, link, extended: attributesOf(found) }));
+      output(encodeEntry({ ...info, ...owner, path, kind, link, extended: attributesOf(found) }));
       if (kind !== "file") continue;
-      for (const chunk of contentOf(found)) write(chunk);
-      write(new Uint8Array(paddingOf(info.sizeBytes)));
+      for (const chunk of contentOf(found)) {
+        hash.update(chunk);
+        output(chunk);
+      }
+      output(new Uint8Array(paddingOf(info.sizeBytes)));
     }
-    return fingerprint(tree);
+    return hash.digest("hex");
   });
 }
 

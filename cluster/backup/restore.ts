@@ -1,31 +1,29 @@
+import { resolve } from "node:path";
 import type { Pod } from "../../api/gen/types.ts";
 import { pods } from "../../api/resources.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { readState, seedMember } from "../../store/mod.ts";
 import { adminClient } from "../api_access.ts";
-import { memberDirectory, storeIdOf } from "../components/store_data.ts";
 import { defaultWaitMs } from "../deadlines.ts";
 import { claimDirectory, directoryState, lockLifecycle, readCreation, writeCreation } from "../directory.ts";
 import { failedError, notReadyError, usageError } from "../errors.ts";
 import { dataDirectory, ensureHome } from "../home.ts";
+import { openImageStore } from "../images.ts";
 import { requireMergeable } from "../kubeconfig/kubeconfig_file.ts";
 import { removeLocked, resumeLocked } from "../lifecycle/bring_up.ts";
 import { askStatus, removeRoutes, stopProcesses } from "../lifecycle/lifecycle.ts";
 import type { BringUpOptions } from "../lifecycle/wait_ready.ts";
-import { storeMembers, storeName } from "../model/addresses.ts";
 import { isReady } from "../model/ready.ts";
 import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
-import { workersOf } from "../model/topology.ts";
 import { completeIdentities } from "../pki/identities.ts";
 import { checkName, readSpec, writeSpec } from "../spec_file.ts";
 import { adaptSpec } from "./adapt.ts";
 import type { Backup } from "./archive.ts";
 import * as exchange from "../lifecycle/exchange.ts";
 import { runFileJob } from "./file_jobs.ts";
-import { entryNames } from "./format.ts";
-import { ObjectRewriter } from "./objects.ts";
+import { entryNames, type Manifest } from "./format.ts";
+import { readRestoredStore, restoreWarnings, seedMembers } from "./restored_store.ts";
 import { findImages, liesInCluster } from "./save.ts";
 
 export interface RestoreOptions extends BringUpOptions {
@@ -53,7 +51,7 @@ export async function restoreCluster(backup: Backup, options: RestoreOptions, pl
   return await (isPresent ? restoreInPlace : restoreAsNew)(backup, options, platform);
 }
 
-function teller({ onProgress }: RestoreOptions): (line: string) => void {
+function loggerOf({ onProgress }: RestoreOptions): (line: string) => void {
   return (line) => onProgress({ kind: "log", line });
 }
 
@@ -61,8 +59,8 @@ async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: P
   const { name } = options;
   // What an interrupted command has left counts as this cluster's own.
   const present = await readSpec(name).catch(() => null);
-  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: teller(options) });
-  await requireMergeable(name, null);
+  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
+  await requireMergeable(name, null, spec.kindName);
   await ensureHome();
   const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
   using _lock = await claimDirectory(name, tidy, platform);
@@ -86,8 +84,8 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
   await exchange.finishExchange(name, platform);
   const present = await readSpec(name).catch(() => null);
   await requireReplaceable(backup, present, options);
-  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: teller(options) });
-  await requireMergeable(name, null);
+  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
+  await requireMergeable(name, null, spec.kindName);
   const wasRunning = await askStatus(name, platform).then((status) => status !== null, () => true);
   const readyPods = await stage(backup, spec, options, platform).catch(async (error) => {
     await exchange.discardStaging(name, platform).catch(() => {});
@@ -104,7 +102,7 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
     await exchange.discardRestore(name, options, platform);
     return { spec: started, readyPods };
   } catch (error) {
-    const tell = teller(options);
+    const tell = loggerOf(options);
     tell("The restored cluster did not start: going back to the data from before");
     await stop();
     await exchange.revertExchange(name, platform);
@@ -143,19 +141,14 @@ async function stage(
 ): Promise<ReadonlySet<string>> {
   const { disk } = platform;
   const staging = await exchange.makeStaging(spec.name, platform);
-  await runFileJob(spec, { action: "unpack", directory: staging, file: path });
-  const workers = new Set(workersOf(spec).map(({ node }) => node));
-  const objects = new ObjectRewriter(
-    { from: manifest.directory, to: dataDirectory(spec.name) },
-    (node) => workers.has(node) || (spec.hollowNodes > 0 && node.startsWith("hollow-")),
-    spec.joined === undefined || spec.listen === undefined ? null : { node: spec.joined.node, address: spec.listen },
-  );
-  const state = await readState(disk, `${staging}/${entryNames.store}`, (kv) => objects.rewrite(kv));
-  const memberIds = storeMembers(spec).map(storeName);
-  for (const id of memberIds) {
-    const member = { clusterId: storeIdOf(spec), id, memberIds, dataDirectory: memberDirectory(staging, id) };
-    await seedMember(member, state, disk);
-  }
+  const log = loggerOf(options);
+  const lost = await runFileJob(spec, { action: "unpack", directory: staging, file: path });
+  if (lost !== null) log(lost);
+  const saved = { path: `${staging}/${entryNames.store}`, directory: manifest.directory };
+  const store = await readRestoredStore(saved, spec, platform);
+  await seedMembers(staging, spec, store, platform);
+  const isCopy = resolve(manifest.directory) !== resolve(dataDirectory(spec.name));
+  for (const line of restoreWarnings(store, { spec, root: staging, isCopy })) log(line);
   await writeSpec(staging, spec);
   // They must name the address, which may be a new one.
   if (spec.listen !== undefined) await completeIdentities(spec, staging);
@@ -164,14 +157,29 @@ async function stage(
     return manifest.images.filter((image) => !here.some(({ name, id }) => name === image.name && id === image.id));
   };
   if (manifest.withImages && (await differing()).length > 0) {
+    await keepReplacedImages(manifest.images, log, platform);
     await options.loadImages(`${staging}/${entryNames.images}`);
   }
   const missing = (await differing()).map(({ name }) => name);
-  if (missing.length > 0) teller(options)(`These images are missing here, or have changed: ${missing.join(", ")}`);
+  if (missing.length > 0) log(`These images are missing here, or have changed: ${missing.join(", ")}`);
   for (const each of [entryNames.manifest, entryNames.store, entryNames.images]) {
     await disk.remove(`${staging}/${each}`);
   }
-  return objects.readyPods;
+  return store.objects.readyPods;
+}
+
+/** All clusters share the image store, and a later build may have no other name than the one that the backup takes. */
+async function keepReplacedImages(
+  saved: Manifest["images"],
+  log: (line: string) => void,
+  platform: Platform,
+): Promise<void> {
+  for (const { name, id } of await findImages(saved.map(({ name }) => name), platform)) {
+    if (name.includes("@") || saved.some((image) => image.name === name && image.id === id)) continue;
+    const keptName = `${name.replace(/:[^:/]*$/, "")}:replaced-${id.replace("sha256:", "").slice(0, 12)}`;
+    await (await openImageStore(platform)).tag(id, keptName);
+    log(`The backup's image takes the name ${name}. The image that had it is kept as ${keptName}`);
+  }
 }
 
 /** Waits until the pods that were Ready are so again, or have ended. @returns `namespace/name` of those that are not */

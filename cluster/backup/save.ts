@@ -1,4 +1,5 @@
 import { dirname } from "node:path";
+import { errorMessage } from "../../base/errors.ts";
 import { ImageError, type ImageStore } from "../../containers/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { saveBackup, saveSurvivor } from "../../store/mod.ts";
@@ -54,6 +55,10 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
     await Deno.rename(draft, path);
     await platform.disk.syncDirectory(dirname(path));
     return manifest;
+  } catch (cause) {
+    if (!/No space left|[Qq]uota exceeded/.test(errorMessage(cause))) throw cause;
+    const full = errorMessage(cause).includes(snapshot) ? snapshot : path;
+    throw failedError(`Cannot write ${full}: the disk is full`, { hint: "an earlier backup is unchanged", cause });
   } finally {
     for (const each of [draft, snapshot]) await Deno.remove(each).catch(() => {});
   }

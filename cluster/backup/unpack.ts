@@ -33,7 +33,7 @@ export class EntryChecker {
     if (this.#kinds.has(path)) return "is there twice";
     if (this.#kinds.get(parts.slice(0, -1).join("/")) !== "directory") return "is not in a directory";
     if (kind !== "file" && kind !== "directory" && owner !== "pods") return "is a link or a special file";
-    const isLinkable = ownerOf(link) === "pods" && this.#kinds.get(link) === "file";
+    const isLinkable = ownerOf(link) === "pods" && !["directory", "name", undefined].includes(this.#kinds.get(link));
     return kind === "name" && !isLinkable ? "is a hard link to what is no file of a volume" : null;
   }
 }
@@ -42,6 +42,10 @@ export class TreeWriter implements TarSink {
   readonly #tree: FileTree;
   readonly #checker = new EntryChecker();
   readonly #directories: TarEntry[] = [];
+  /** Device nodes that this user may not make. */
+  readonly #skipped = new Set<string>();
+  /** For each kind of thing that could not be restored, how often that was so and the first path. */
+  readonly #losses = new Map<string, { readonly path: string; count: number }>();
   #current: { readonly entry: TarEntry; readonly file: TreeFile } | null = null;
 
   constructor(tree: FileTree) {
@@ -52,14 +56,19 @@ export class TreeWriter implements TarSink {
     this.#checker.check(entry);
     const { path, kind, link, major, minor } = entry;
     if (kind === "file") this.#current = { entry, file: this.#tree.makeFile(path) };
-    else if (kind === "name") this.#tree.makeName(path, link);
-    else if (kind === "directory") {
+    else if (kind === "name") {
+      if (!this.#skipped.has(link)) this.#tree.makeName(path, link);
+    } else if (kind === "directory") {
       this.#tree.makeDirectory(path);
       this.#directories.push(entry);
     } else if (kind === "link") {
       this.#tree.makeLink(path, link);
       this.#describe(entry);
     } else if (ifPermitted(() => this.#tree.makeDevice(path, kind, major, minor))) this.#describe(entry);
+    else {
+      this.#skipped.add(path);
+      this.#lose("device nodes", path);
+    }
   }
 
   data(offset: number, bytes: Uint8Array): void {
@@ -82,10 +91,15 @@ export class TreeWriter implements TarSink {
     this.#describe(entry);
   }
 
-  /** Directories come last: they may be read-only, and writing into them changes their times. */
-  finish(): void {
+  /**
+   * Directories come last: they may be read-only, and writing into them changes their times.
+   * @returns a sentence about what this user could not restore, or null
+   */
+  finish(): string | null {
     for (const entry of this.#directories.toReversed()) this.#describe(entry);
     this.#tree.sync();
+    const losses = [...this.#losses].map(([what, { path, count }]) => `${what} (${count}, such as ${textOfTar(path)})`);
+    return losses.length === 0 ? null : `Only root can restore all of this backup. Left out: ${losses.join("; ")}`;
   }
 
   /** Closes the file that is being written. */
@@ -99,7 +113,17 @@ export class TreeWriter implements TarSink {
     // Without privileges, a directory that its owner may not write to could never be removed.
     const mode = kind === "directory" && !this.#tree.privileged ? entry.mode | 0o700 : entry.mode;
     this.#tree.setAttributes(path, kind === "name" ? "file" : kind, { ...entry, mode });
-    for (const [name, value] of extended) ifPermitted(() => this.#tree.setExtended(path, name, value));
+    if (entry.uid !== 0 || entry.gid !== 0) {
+      const made = this.#tree.stat(path);
+      if (made?.uid !== entry.uid || made.gid !== entry.gid) this.#lose("owners of files", path);
+    }
+    for (const [name, value] of extended) {
+      if (!ifPermitted(() => this.#tree.setExtended(path, name, value))) this.#lose("extended attributes", path);
+    }
+  }
+
+  #lose(what: string, path: string): void {
+    if (ownerOf(path) === "pods") this.#losses.getOrInsert(what, { path, count: 0 }).count++;
   }
 }
 

@@ -1,5 +1,6 @@
 import { DiskError, type Platform } from "../../platform/mod.ts";
 import { inspectMember, type MemberHealth, readSurvivor, StoreError } from "../../store/mod.ts";
+import { reserveRevision } from "../backup/revision.ts";
 import { finishExchange } from "../lifecycle/exchange.ts";
 import { lockLifecycle } from "../directory.ts";
 import { failedError } from "../errors.ts";
@@ -56,7 +57,10 @@ export async function recoverStore(
   await stopProcesses(name, platform, containerGraceMs);
   const survivor = chooseSurvivor(spec, await inspect(spec, platform), from); // logs grow until the members end
   try {
-    const state = await readSurvivor(logOf(spec, survivor, platform));
+    const state = await readSurvivor(
+      logOf(spec, survivor, platform),
+      (saved) => reserveRevision(saved, platform.clock),
+    );
     const setAside = await reseedStore(disk, root, state);
     for (const member of names) await disk.remove(problemPath(root, member));
     return { survivor, keys: state.keys, revision: state.revision, setAside };

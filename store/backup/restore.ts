@@ -7,11 +7,21 @@ import { segmentBytes as defaultSegmentBytes } from "../wal/limits.ts";
 import { openStorage } from "../wal/open.ts";
 import { backupBlocks, type BackupSummary, readBackup } from "./format.ts";
 
-/**
- * Added to the backup's revision. More than any store writes in between, so that no revision that a client has seen since
- * the backup is ever used twice; all of them count as compacted. etcd's `--bump-revision` is given the same by its guide.
- */
+/** More revisions than any store hands out between a backup and its restore. etcd's guide gives `--bump-revision` the same. */
 export const revisionBump = 1_000_000_000;
+
+/** Chooses the revision at which a restored store begins, given the saved one. All earlier ones count as compacted. */
+export type RevisionChooser = (savedRevision: number) => number | Promise<number>;
+
+export function bumpRevision(savedRevision: number): number {
+  return savedRevision + revisionBump;
+}
+
+export interface ReadStateOptions {
+  /** Gives the value that a key is to have. */
+  readonly rewrite?: (kv: KeyValue) => Uint8Array;
+  readonly chooseRevision?: RevisionChooser;
+}
 
 export interface RestoredState extends SeedState {
   readonly summary: BackupSummary;
@@ -27,19 +37,19 @@ export interface SeedState {
 
 /**
  * Reads a whole backup and says what a new cluster begins with.
- * @param rewrite gives the value that a key is to have @throws StoreError as `readBackup`, as do the parts
+ * @throws StoreError as `readBackup`, as do the parts
  */
 export async function readState(
   disk: Disk,
   path: string,
-  rewrite: (kv: KeyValue) => Uint8Array = ({ value }) => value,
+  { rewrite = ({ value }) => value, chooseRevision = bumpRevision }: ReadStateOptions = {},
 ): Promise<RestoredState> {
   const leases = new Map<LeaseId, number>();
   const summary = await readBackup(disk, path, (block) => {
     // They come last, and go first in a snapshot.
     if (block.kind === "leases") { for (const { id, ttlSeconds } of block.leases) leases.set(id, ttlSeconds); }
   });
-  const revision = summary.revision + revisionBump;
+  const revision = await chooseRevision(summary.revision);
   return { summary, revision, parts: () => partsOf(disk, path, { revision, leases }, rewrite) };
 }
 

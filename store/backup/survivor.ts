@@ -11,7 +11,7 @@ import { type LogLocation, readStorage } from "../wal/open.ts";
 import { checkWatermark, readWatermark, type WatermarkConfig } from "../wal/watermark.ts";
 import { decodeCommand } from "../wire.ts";
 import { type BackupHeader, BackupWriter } from "./format.ts";
-import { revisionBump, type SeedState } from "./restore.ts";
+import { bumpRevision, type RevisionChooser, type SeedState } from "./restore.ts";
 
 /** Reads a member's data directory without changing it, to begin a new cluster from it. */
 
@@ -59,9 +59,12 @@ async function readContent(location: LogLocation) {
 }
 
 /** What a new cluster begins with. @throws StoreError Corrupt, DiskError */
-export async function readSurvivor(location: LogLocation): Promise<SeedState & { readonly keys: number }> {
+export async function readSurvivor(
+  location: LogLocation,
+  chooseRevision: RevisionChooser = bumpRevision,
+): Promise<SeedState & { readonly keys: number }> {
   const { kvs, leases, ...content } = await readContent(location);
-  const revision = content.revision + revisionBump;
+  const revision = await chooseRevision(content.revision);
   async function* parts(): AsyncGenerator<Uint8Array> {
     const snapshot = new SettledSnapshot({ revision, leases });
     for (const kv of kvs) {

@@ -77,13 +77,20 @@ asRootInOwnNetwork(import.meta.url, () => {
       await Deno.stat(`${root}/${volume}/later`);
     });
 
-    await t.step("restore in place returns when the pods run again", async () => {
-      await test.clusterOk("backup", "restore", file);
-      assert.doesNotMatch(await test.ok("exec", "writer", "--", "ls", "/data"), /later/);
-      assert.doesNotMatch(await test.ok("get", "configmaps"), /later/);
-      assert.equal(await finished(), once);
-      await assert.rejects(Deno.stat(`${root}/restore`), Deno.errors.NotFound);
-    });
+    await t.step(
+      "restore in place returns when the pods run again, and keeps an image whose name it takes",
+      async () => {
+        await Deno.mkdir(`${test.home}/image`);
+        await Deno.writeTextFile(`${test.home}/image/Dockerfile`, "FROM busybox:test\nENV BUILD=later\n");
+        await test.clusterOk("image", "build", `${test.home}/image`, "-t", "busybox:test");
+        await test.clusterOk("backup", "restore", file);
+        assert.match(await test.clusterOk("image", "ls"), /replaced-[0-9a-f]{12}/);
+        assert.doesNotMatch(await test.ok("exec", "writer", "--", "ls", "/data"), /later/);
+        assert.doesNotMatch(await test.ok("get", "configmaps"), /later/);
+        assert.equal(await finished(), once);
+        await assert.rejects(Deno.stat(`${root}/restore`), Deno.errors.NotFound);
+      },
+    );
 
     await t.step("the supervisor saves a scheduled backup, and removes the oldest", async () => {
       const { clusterId } = JSON.parse(await Deno.readTextFile(`${root}/cluster.json`));

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { ConfigMap } from "../../api/gen/types.ts";
 import { configMaps } from "../../api/resources.ts";
 import { createInformer, createRestClient, createTransport } from "../../client/mod.ts";
+import { tryRead } from "../../cluster/host/files.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { TestHome } from "../e2e/harness.ts";
 
@@ -82,4 +83,48 @@ Deno.test({
     await test.ok("create", "configmap", "more", "--from-literal=key=1");
     await cluster("down", "--name", "bigger");
   },
+});
+
+const writer = `
+{ apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: data },
+  spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } } }
+---
+apiVersion: v1
+kind: Pod
+metadata: { name: db }
+spec:
+  volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]
+  containers:
+    - name: db
+      image: sauropod.dev/host:1
+      command: [sh, -c, 'echo started >>"$SAUROPOD_ROOT/data/journal"; exec sleep 1000']
+      volumeMounts: [{ name: data, mountPath: /data }]
+`;
+
+Deno.test("a copy from a snapshot gets empty volumes of its own, and a second restore reuses no revision", async () => {
+  await using test = await TestHome.make();
+  const [file, shape] = [`${test.home}/monday.snap`, [
+    "--control-planes",
+    "1",
+    "--workers",
+    "1",
+    "--runtime",
+    "process",
+  ]];
+  await test.clusterOk("up", "--all-in-one", ...shape);
+  await test.apply(writer);
+  await test.ok("wait", "--for=condition=Ready", "pod/db", "--timeout=90s");
+  const volume = await test.ok("get", "pvc", "data", "-o", "jsonpath={.spec.volumeName}");
+  const journal = (name: string) => tryRead(`${test.home}/clusters/${name}/volumes/${volume}/journal`);
+  await test.clusterOk("snapshot", "save", file);
+  let handedOut = 0;
+  for (const _ of ["first", "second"]) {
+    const { code, stderr } = await test.cluster(["snapshot", "restore", file, "--name", "copy", ...shape]);
+    assert.deepEqual([code, stderr.includes(`start empty: ${volume}`)], [0, true], stderr);
+    assert.ok(Number(/continue from (\d+)/.exec(stderr)?.[1]) > handedOut, stderr);
+    await test.until("the copy's pod has written", async () => journal("copy") === "started");
+    handedOut = Number(await test.ok("create", "configmap", "c", "-o", "jsonpath={.metadata.resourceVersion}"));
+    await test.clusterOk("down", "--name", "copy");
+    assert.equal(journal("default"), "started");
+  }
 });
