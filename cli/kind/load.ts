@@ -29,17 +29,30 @@ export async function loadArchives(paths: readonly string[], target: Target): Pr
 
 export async function loadFromEngine(images: readonly string[], target: Target): Promise<void> {
   await requireTarget(target);
-  const provider = Deno.env.get("KIND_EXPERIMENTAL_PROVIDER") || undefined;
-  const engines: string[] = [];
-  for (const each of provider === undefined ? ["docker", "podman", "nerdctl"] : [provider]) {
-    if (await findOnPath(each) !== null) engines.push(each);
-  }
+  const engines = await findEngines();
   const directory = await Deno.makeTempDir({ prefix: "sauropod-images-" });
   try {
     for (const image of new Set(images)) await loadImage(image, engines, `${directory}/image.tar`);
   } finally {
     await Deno.remove(directory, { recursive: true });
   }
+}
+
+/** The value of KIND_EXPERIMENTAL_PROVIDER that asks no engine. */
+const ownProvider = "sauropod";
+/** Docker, Podman and nerdctl all exit with 1 whatever went wrong, so only their words tell a missing image. */
+const noSuchImage = /no such (image|object)|image not known|failed to find image/i;
+const providerHint = `KIND_EXPERIMENTAL_PROVIDER names another engine, or "${ownProvider}" for an image of image build`;
+
+async function findEngines(): Promise<string[]> {
+  const provider = Deno.env.get("KIND_EXPERIMENTAL_PROVIDER") || undefined;
+  if (provider === ownProvider) return [];
+  const engines: string[] = [];
+  for (const each of provider === undefined ? ["docker", "podman", "nerdctl"] : [provider]) {
+    if (await findOnPath(each) !== null) engines.push(each);
+  }
+  if (provider === undefined || engines.length > 0) return engines;
+  throw failedError(`KIND_EXPERIMENTAL_PROVIDER is ${provider}, which is not on the PATH`, { hint: providerHint });
 }
 
 async function loadImage(image: string, engines: readonly string[], archive: string): Promise<void> {
@@ -50,7 +63,12 @@ async function loadImage(image: string, engines: readonly string[], archive: str
     const call = (...args: string[]) => outputWithin(engine, downloadMs, engine, { args, stdin: "null" });
     const inspected = await call("image", "inspect", "-f", "{{ .Id }}", image);
     if (!inspected.success) {
-      refusals.push(`${engine}: ${fromUtf8(inspected.stderr).trim()}`);
+      const reason = fromUtf8(inspected.stderr).trim() || `it ended with code ${inspected.code}`;
+      // The engine may have a newer build than the image store, or than the next engine.
+      if (!noSuchImage.test(reason)) {
+        throw failedError(`${engine} cannot say whether it has ${image}: ${reason}`, { hint: providerHint });
+      }
+      refusals.push(`${engine}: ${reason}`);
       continue;
     }
     const id = `sha256:${fromUtf8(inspected.stdout).trim().replace(/^sha256:/, "")}`;

@@ -16,6 +16,7 @@ const docker = (archive: string) =>
 case "$*" in
   "image inspect -f {{ .Id }} busybox:test") echo "sha256:$(tar -xOf ${archive} config.json | sha256sum | cut -c-64)" ;;
   "save -o "*" busybox:test") cp ${archive} "$3" ;;
+  *" unreachable:1") echo "Cannot connect to the Docker daemon" >&2; exit 1 ;;
   *) echo "No such image" >&2; exit 1 ;;
 esac
 `;
@@ -67,6 +68,9 @@ asRootInOwnNetwork(import.meta.url, () => {
         (await kind("load", "docker-image", "other:1")).stderr,
         /^ERROR: image: "other:1" not present locally/,
       );
+      await test.clusterOk("image", "tag", "busybox:test", "unreachable:1");
+      const stale = await kind("load", "docker-image", "unreachable:1");
+      assert.deepEqual([stale.code, /Cannot connect to the Docker daemon/.test(stale.stderr)], [1, true], stale.stderr);
       assert.match((await kind("load", "docker-image", "busybox:test", "--nodes=x")).stderr, /unknown node: "x"/);
       await test.apply(`
 apiVersion: v1
