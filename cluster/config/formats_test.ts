@@ -164,3 +164,28 @@ Deno.test("kwokctl: nodes are simulated; a file may have kwok's own configuratio
   throws(() => read(kwok("KwokctlConfiguration", "options: {disableKubeScheduler: true}")), /has a scheduler/);
   throws(() => read(`${text}---\napiVersion: kwok.x-k8s.io/v1alpha1\nkind: Stage`), /a Stage changes how/);
 });
+
+Deno.test("a restriction that cannot be enforced is refused, and the same setting that restricts nothing is not", () => {
+  const mount = (readOnly: boolean) =>
+    kind(`nodes: [{extraMounts: [{hostPath: /srv, containerPath: /srv, readOnly: ${readOnly}}]}]`);
+  const worker = (patch: string) => kind(`nodes: [{}, {role: worker, kubeadmConfigPatches: ["${patch}"]}]`);
+  const kubelet = (field: string) => worker(`{kind: KubeletConfiguration, ${field}}`);
+  const flag = (arg: string) => worker(`{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: {${arg}}}}`);
+  const k3s = (arg: string) => k3d(`options: {k3s: {extraArgs: [{arg: "${arg}"}]}}`);
+  const pairs = [
+    [mount(true), mount(false)],
+    [k3d("volumes: [{volume: '/srv:/srv:ro'}]"), k3d("volumes: [{volume: '/srv:/srv:rw'}]")],
+    [k3d("volumes: [{volume: '/srv:/srv:z,ro@server:0'}]"), k3d("volumes: [{volume: /srv}]")],
+    [kubelet("seccompDefault: true"), kubelet("seccompDefault: false")],
+    [kubelet("podPidsLimit: 100"), kubelet("podPidsLimit: -1")],
+    [flag("max-pods: '10'"), flag("max-pods: '250'")],
+    [k3s("--kubelet-arg=pod-max-pids=10"), k3s("--kubelet-arg=v=2")],
+    [kind("runtimeConfig: {batch/v1: false}"), kind("runtimeConfig: {api/alpha: false, batch/v2alpha1: false}")],
+    [k3d("options: {runtime: {agentsMemory: 1g}}"), k3d("options: {runtime: {agentsMemory: ''}}")],
+  ] as const;
+  for (const [restricting, harmless] of pairs) {
+    throws(() => read(restricting), /cannot be (enforced here|readOnly)/, restricting);
+    ok(read(harmless).nodes.length > 0);
+  }
+  match(read(kubelet("cgroupDriver: systemd")).notes.join(), /a KubeletConfiguration is not read/);
+});

@@ -7,6 +7,7 @@ import { requireSamePath } from "./kind_format.ts";
 import { noCounterpart, readApiServerFlag, readKubeletFlag } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOfText, loopback, readListen, taintOf } from "./node_fields.ts";
 import { type Handler, ignored } from "./reading.ts";
+import { refuseRestriction } from "./restrictions.ts";
 import type { Taint } from "./types.ts";
 
 /** k3d's configuration: https://k3d.io/stable/usage/configfile, pkg/config/v1alpha5. */
@@ -83,8 +84,10 @@ function readVolume(draft: Draft, tree: Tree): void {
   draft.fields(tree, {
     nodeFilters: ignored,
     volume(each) {
-      const [hostPath = "", containerPath = hostPath] = draft.value(each, path)?.split("@")[0]?.split(":") ?? [];
-      requireSamePath(draft, { tree: each, hostPath, containerPath });
+      const [hostPath = "", containerPath = hostPath, options = ""] =
+        draft.value(each, path)?.split("@")[0]?.split(":") ?? [];
+      const readOnly = [containerPath, ...options.split(",")].some((option) => /^(r?ro|readonly)$/i.test(option));
+      requireSamePath(draft, { tree: each, hostPath, containerPath, readOnly });
     },
   });
 }
@@ -159,7 +162,12 @@ function readOptions(draft: Draft, tree: Tree, nodes: K3dNodes): void {
     k3s: (each) => readK3s(draft, each, nodes),
     kubeconfig: (each) =>
       draft.fields(each, { updateDefaultKubeconfig: unless(kubeconfig), switchCurrentContext: unless(kubeconfig) }),
-    runtime: (each) => draft.fields(each, { gpuRequest: draft.refused("pods get no GPUs here") }, noContainers),
+    runtime: (each) =>
+      draft.fields(each, {
+        gpuRequest: draft.refused("pods get no GPUs here"),
+        serversMemory: (value) => refuseRestriction(draft, "serversMemory", value),
+        agentsMemory: (value) => refuseRestriction(draft, "agentsMemory", value),
+      }, noContainers),
   });
 }
 
@@ -196,7 +204,7 @@ function readK3sFlag(draft: Draft, name: string, value: Tree): void {
   const [, argument = "", rest = ""] = /^([^=]+)=?(.*)$/s.exec(draft.text(value)) ?? [];
   // What k3s brings and is not to start is not there anyway.
   if (/^(disable|no-deploy|disable-cloud-controller|disable-helm-controller)$/.test(name)) return;
-  if (name === "kubelet-arg") return readKubeletFlag(draft, argument, value);
+  if (name === "kubelet-arg") return readKubeletFlag(draft, argument, { ...value, kind: "scalar", text: rest });
   if (name === "kube-apiserver-arg") {
     return readApiServerFlag(draft, argument, { ...value, kind: "scalar", text: rest }, []);
   }

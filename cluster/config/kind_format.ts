@@ -4,6 +4,7 @@ import { path } from "../value_types.ts";
 import { fewGates, type NodeMount, readKubeadmPatches } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOf, portMappingOf, readListen } from "./node_fields.ts";
 import { type Handler, ignored } from "./reading.ts";
+import { refuseRestriction } from "./restrictions.ts";
 import type { Taint } from "./types.ts";
 
 /** kind's configuration: https://kind.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha4. */
@@ -27,7 +28,11 @@ export function readKind(draft: Draft, tree: Tree): void {
       nodes = draft.items(each).map((node) => ({ tree: node, isControlPlane: isControlPlane(draft, node) })),
     networking: (each) => readNetworking(draft, each),
     featureGates: draft.noted(fewGates),
-    runtimeConfig: draft.noted("the APIs that are served are always the same"),
+    runtimeConfig(each) {
+      if (!refuseRestriction(draft, "runtimeConfig", each)) {
+        draft.noted("the APIs that are served are always the same")(each);
+      }
+    },
     kubeadmConfigPatches: (each) => patches = each,
     kubeadmConfigPatchesJSON6902: draft.refused("there is no kubeadm whose configuration could be patched"),
     containerdConfigPatches: draft.noted(containerd),
@@ -47,7 +52,8 @@ export function readKind(draft: Draft, tree: Tree): void {
   // As kubeadm has it, the control plane's node takes pods only where there is no other.
   const isTainted = controlPlanes < nodes.length;
   const first = nodes.findIndex((node) => node.isControlPlane);
-  nodes.forEach((node, i) => readNode(draft, node, { number: i + 1, isFirst: i === first, isTainted, patches }));
+  const seen = new Set<Tree>();
+  nodes.forEach((node, i) => readNode(draft, node, { number: i + 1, isFirst: i === first, isTainted, patches, seen }));
 }
 
 function isControlPlane(draft: Draft, node: Tree): boolean {
@@ -65,8 +71,10 @@ interface NodePosition {
   /** kubeadm makes the cluster there, and the others join. */
   readonly isFirst: boolean;
   readonly isTainted: boolean;
-  /** Of the whole cluster. */
+  /** The patches of the whole cluster. */
   readonly patches: Tree | null;
+  /** The patches that an earlier node has read. */
+  readonly seen: Set<Tree>;
 }
 
 function readNode(draft: Draft, { tree, isControlPlane }: KindNode, position: NodePosition): void {
@@ -89,7 +97,7 @@ function readNode(draft: Draft, { tree, isControlPlane }: KindNode, position: No
     kubeadmConfigPatchesJSON6902: draft.refused("there is no kubeadm whose configuration could be patched"),
   });
   for (const patch of patches) {
-    const said = readKubeadmPatches(draft, patch, { isFirst: position.isFirst, mounts });
+    const said = readKubeadmPatches(draft, patch, { ...position, mounts });
     labels = { ...labels, ...said.labels };
     taints = said.taints ?? taints;
   }
@@ -106,20 +114,24 @@ function noteOnce(draft: Draft, field: string, why: string): Handler {
 }
 
 function readMount(draft: Draft, tree: Tree): NodeMount {
-  let [hostPath, containerPath] = ["", ""];
+  let [hostPath, containerPath, readOnly] = ["", "", false];
   draft.fields(tree, {
     hostPath: (each) => hostPath = draft.value(each, path) ?? "",
     containerPath: (each) => containerPath = draft.text(each),
-    readOnly: ignored,
+    readOnly: (each) => readOnly = draft.isTrue(each),
     selinuxRelabel: ignored,
     propagation: ignored,
   });
-  return { tree, hostPath, containerPath };
+  return { tree, hostPath, containerPath, readOnly };
 }
 
 /** Nodes are this machine: what would be mounted where it is already, is there, and nothing is anywhere else. */
-export function requireSamePath(draft: Draft, { tree, hostPath, containerPath, isRead }: NodeMount): void {
+export function requireSamePath(draft: Draft, { tree, hostPath, containerPath, readOnly, isRead }: NodeMount): void {
   if (isRead === true) return;
+  if (readOnly === true) {
+    const way = "remove that, and set readOnly in the pods' volumeMounts";
+    return draft.refuse(tree, `a node's mount cannot be readOnly (:ro), so pods could change ${hostPath}: ${way}`);
+  }
   // An isolated node would not see it.
   if (hostPath === containerPath) return draft.set("isolateNodes", false, tree);
   const way = `pods see this machine's own files: name ${hostPath} in their hostPath volumes, and leave this out`;

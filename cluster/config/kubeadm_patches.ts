@@ -2,6 +2,7 @@ import { DocumentError, readDocuments, type Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
 import { labelsOfText, taintOf } from "./node_fields.ts";
 import { ignored } from "./reading.ts";
+import { refuseRestriction } from "./restrictions.ts";
 import type { Taint } from "./types.ts";
 
 /** A directory of this machine that kind shows to a node, perhaps under another name. */
@@ -9,6 +10,7 @@ export interface NodeMount {
   readonly tree: Tree;
   readonly hostPath: string;
   readonly containerPath: string;
+  readonly readOnly?: boolean;
   /** A file of it was the apiserver's, and was read by the name it has here. */
   isRead?: true;
 }
@@ -44,12 +46,13 @@ export const noCounterpart = "has no counterpart here: remove it to create the c
 
 /**
  * The parts of kubeadm's configuration that people patch in kind's: labels and taints of nodes, flags of the apiserver.
- * @param position isFirst: kubeadm's InitConfiguration is this node's, JoinConfiguration the others'
+ * @param position isFirst: kubeadm's InitConfiguration is this node's, JoinConfiguration the others'; seen: the patches
+ * that another node has read, so that one of the whole cluster is reported once
  */
 export function readKubeadmPatches(
   draft: Draft,
   patch: Tree,
-  position: { readonly isFirst: boolean; readonly mounts: readonly NodeMount[] },
+  position: { readonly isFirst: boolean; readonly mounts: readonly NodeMount[]; readonly seen: Set<Tree> },
 ): PatchedNode {
   let node: PatchedNode = { labels: {}, taints: null };
   for (const document of documentsOf(draft, patch)) {
@@ -71,10 +74,17 @@ export function readKubeadmPatches(
         apiServer: (each) => readApiServer(draft, each, position.mounts),
       }, draft.refused(noCounterpart));
     } else if (["KubeletConfiguration", "KubeProxyConfiguration"].includes(kind)) {
-      if (position.isFirst) draft.note(document, `a ${kind} is not read`);
+      if (!position.seen.has(patch)) readComponentConfiguration(draft, document, kind);
     } else draft.refuse(document, `"${kind}" is not a kubeadm configuration kind`);
   }
+  position.seen.add(patch);
   return node;
+}
+
+function readComponentConfiguration(draft: Draft, document: Tree, kind: string): void {
+  draft.note(document, `a ${kind} is not read`);
+  if (document.kind !== "mapping") return;
+  for (const [name, value] of document.entries) refuseRestriction(draft, name, value);
 }
 
 function documentsOf(draft: Draft, patch: Tree): readonly Tree[] {
@@ -118,6 +128,7 @@ export const fewGates = "set the supported feature gates with --feature-gates";
 const gates = /^(feature-gates|runtime-config)$/;
 
 export function readKubeletFlag(draft: Draft, name: string, value: Tree): void {
+  if (refuseRestriction(draft, name, value)) return;
   draft.note(value, gates.test(name) ? fewGates : `kubelets here have no flag ${name}`);
 }
 
@@ -131,8 +142,9 @@ export function readApiServerFlag(
   const [text, file] = [apiServerTexts[name], apiServerFiles[name]];
   if (text !== undefined) draft.say(text, value);
   else if (file !== undefined) sayFile(draft, file, value, layers);
-  else if (gates.test(name)) draft.note(value, fewGates);
-  else if (/^(v|audit-log-.*)$/.test(name)) draft.note(value, "logs are written to the cluster's directory");
+  else if (gates.test(name)) {
+    if (!refuseRestriction(draft, name, value)) draft.note(value, fewGates);
+  } else if (/^(v|audit-log-.*)$/.test(name)) draft.note(value, "logs are written to the cluster's directory");
   else if (name !== "authorization-mode" || draft.text(value) !== "Node,RBAC") {
     draft.refuse(value, `kube-apiserver's flag ${name} ${noCounterpart}`);
   }
