@@ -78,7 +78,8 @@ export const configurable = withVariables({
   },
   enableAdmissionPlugins: {
     value: "<names>",
-    help: "comma-separated admission plug-ins to enable besides the defaults: DenyServiceExternalIPs",
+    help:
+      "comma-separated admission plug-ins to enable besides the defaults: DenyServiceExternalIPs, OwnerReferencesPermissionEnforcement",
     parse: names,
   },
   disableAdmissionPlugins: { value: "<names>", help: "comma-separated admission plug-ins to disable", parse: names },

@@ -8,6 +8,7 @@ import { denyExternalIps } from "./external_ips.ts";
 import { limitRanger } from "./limit_ranger.ts";
 import { namespaceLifecycle } from "./namespace_lifecycle.ts";
 import { nodeRestriction } from "./node_restriction.ts";
+import { ownerReferencesPermission } from "./owner_references.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 import { podCertificates, trustBundleAttest } from "./pod_certificates.ts";
 import { podSecurity } from "./pod_security/admit.ts";
@@ -41,6 +42,7 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   storageProtection,
   claimResize,
   deviceAdminAccess,
+  ownerReferencesPermission,
   runtimeClass,
   certificateApproval,
   certificateSigning,

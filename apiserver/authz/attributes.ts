@@ -39,8 +39,9 @@ export function attributesOn(
   { group, resource }: { readonly group: string; readonly resource: string },
   namespace: string,
   name: string,
+  subresource = "",
 ): Attributes {
-  return { kind: "resource", verb, group, resource, subresource: "", namespace, name, fields: {} };
+  return { kind: "resource", verb, group, resource, subresource, namespace, name, fields: {} };
 }
 
 /** `a=b,c==d,e!=f` -> {a: b, c: d}. Malformed selectors are refused later; here they grant nothing. */

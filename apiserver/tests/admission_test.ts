@@ -236,3 +236,33 @@ Deno.test("a pod that is quicker than its namespace's default ServiceAccount wai
     /error looking up service account new\/default: serviceaccount "default" not found/,
   );
 });
+
+Deno.test("OwnerReferencesPermissionEnforcement demands the rights to delete an object and to finalize its owner", async () => {
+  await using server = await start({
+    config: { admissionPlugins: { enable: ["OwnerReferencesPermissionEnforcement"] } },
+  });
+  const rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
+  async function grant(name: string, resource: string, verbs: string[]): Promise<void> {
+    await server.post(`${rbac}/roles`, {
+      metadata: { name },
+      rules: [{ apiGroups: [""], resources: [resource], verbs }],
+    });
+    const subjects = [{ kind: "User", name: "dev" }];
+    await server.post(`${rbac}/rolebindings`, { metadata: { name }, roleRef: { kind: "Role", name }, subjects });
+  }
+  const as = { commonName: "dev", organizations: [] };
+  const owned = (name: string, blockOwnerDeletion: boolean, kind = "Secret") => ({
+    metadata: { name, ownerReferences: [{ apiVersion: "v1", kind, name: "owner", uid: "1", blockOwnerDeletion }] },
+  });
+  const create = async (object: unknown) => (await server.post(`${core}/configmaps`, object, { as })).body.message;
+  await grant("write", "configmaps", ["create", "patch"]);
+  assert.equal(await create(owned("a", false)), undefined);
+  assert.match(await create(owned("b", true)), /refers to a resource you can't set finalizers on/);
+  assert.match(await create(owned("b", true, "Unknown")), /cannot find RESTMapping for APIVersion v1 Kind Unknown/);
+  await grant("finalize", "secrets/finalizers", ["update"]);
+  assert.equal(await create(owned("b", true)), undefined);
+  const block = () => server.patch(`${core}/configmaps/a`, owned("a", true), { as });
+  assert.match((await block()).body.message, /cannot set an ownerRef on a resource you can't delete/);
+  await grant("delete", "configmaps", ["delete"]);
+  assert.equal((await block()).code, 200);
+});
