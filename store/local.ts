@@ -2,6 +2,7 @@ import { type CompactionPolicy, defaultCompaction } from "./auto_compaction.ts";
 import { type Consensus, createMachine, type FrontDeps, StoreFront } from "./front.ts";
 import { storeLimits } from "./limits.ts";
 import type { Revision, Store } from "./types.ts";
+import { decodeCommand, encodeCommand } from "./wire.ts";
 
 /** The parts of the platform that an in-memory store uses. */
 export type LocalStoreDeps = FrontDeps;
@@ -18,6 +19,10 @@ export interface LocalStoreOptions {
   readonly quotaBytes?: number;
   /** The state to start from. */
   readonly snapshot?: Uint8Array | undefined;
+  /** Encoded commands that are applied on top of `snapshot`, as `onCommand` was given them. */
+  readonly commands?: Iterable<Uint8Array> | undefined;
+  /** Is given each command before it is applied. If it throws, the command fails and changes nothing. */
+  readonly onCommand?: ((encoded: Uint8Array) => void) | undefined;
   /** The revision of the empty store. Default 1. */
   readonly revision?: number | undefined;
 }
@@ -30,18 +35,18 @@ export function createLocalStore(
   deps: LocalStoreDeps,
   options: LocalStoreOptions = {},
 ): LocalStore {
-  const parts = createMachine(() => {
-    throw new TypeError("A store without a log decodes nothing");
-  });
+  const parts = createMachine(decodeCommand);
   if (options.revision !== undefined) parts.mvcc.reset(options.revision as Revision, options.revision);
   if (options.snapshot !== undefined) parts.machine.restore(options.snapshot);
   let applied = 0;
+  for (const command of options.commands ?? []) parts.machine.apply(++applied, command);
   const term = 1;
   const consensus: Consensus = {
-    propose: (command, _encoded, onAppended) => {
+    propose: async (command, encoded, onAppended) => {
+      options.onCommand?.(encoded ?? encodeCommand(command));
       applied++;
       onAppended?.(applied, term);
-      return Promise.resolve(parts.machine.run(command));
+      return parts.machine.run(command);
     },
     readIndex: () => Promise.resolve(),
     leads: () => true,

@@ -31,6 +31,21 @@ const honoured = [
 const harmless =
   /^(advertise-address=.*|allow-privileged=true|(service-account-key-file|v|vmodule|profiling|etcd-[a-z-]+|audit-log-max[a-z]+)=.*)$/;
 
+/** Settings that forbid or protect something. A test of such a rule must not pass because the rule was ignored. */
+const restricting =
+  /^((authorization-config|authorization-policy-file|authorization-webhook-config-file|admission-control-config-file|encryption-provider-config)=.+|allow-privileged=(false|f|0))$/i;
+const authorizationModes = ["RBAC", "Node", "AlwaysAllow"];
+/** Upstream's plug-ins that refuse requests, are off by default, and do not exist here. */
+const restrictingPlugins = [
+  "AlwaysDeny",
+  "AlwaysPullImages",
+  "EventRateLimit",
+  "ImagePolicyWebhook",
+  "LimitPodHardAntiAffinityTopology",
+  "PodNodeSelector",
+  "PodTolerationRestriction",
+];
+
 export type FlagName = typeof honoured[number];
 
 /** Each flag's values, in order. Takes `--flag=value`, `--flag value` and `--switch`. */
@@ -54,6 +69,8 @@ export interface ApiServerFlags {
   readonly featureGates: readonly FeatureGate[];
   /** One sentence for each setting that has no effect. */
   readonly warnings: readonly string[];
+  /** One sentence for each restriction that cannot be enforced. The apiserver does not start with any. */
+  readonly refusals: readonly string[];
 }
 
 export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
@@ -69,12 +86,22 @@ export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
     if (!featureGates.some((gate) => gate === name)) warnings.push(`feature gate ${name} cannot be switched here`);
   }
   for (const mode of list("authorization-mode")) {
-    if (!["RBAC", "Node", "AlwaysAllow"].includes(mode)) warnings.push(`authorization mode ${mode} is not supported`);
+    if (!authorizationModes.includes(mode)) warnings.push(`authorization mode ${mode} is not supported`);
   }
+  const modes = list("authorization-mode");
+  const refusals = [
+    ...[...flags].flatMap(([name, values]) => restricting.test(`${name}=${values.at(-1)}`) ? [`--${name}`] : []),
+    ...list("enable-admission-plugins").filter((name) => restrictingPlugins.includes(name)),
+    // RBAC would otherwise allow what these modes do not.
+    ...modes.length === 0 || modes.some((mode) => ["RBAC", "AlwaysAllow"].includes(mode))
+      ? []
+      : [`--authorization-mode=${modes}`],
+  ].map((setting) => `${setting} cannot be enforced here: remove it to run without that restriction`);
   return {
     last: (name) => flags.get(name)?.at(-1),
     list,
     featureGates: featureGates.filter((gate) => gates.get(gate)),
     warnings,
+    refusals,
   };
 }

@@ -34,3 +34,17 @@ Deno.test("readApiServerFlags() warns of each setting that has no effect, withou
     "authorization mode Webhook is not supported",
   ]);
 });
+
+Deno.test("readApiServerFlags() refuses a restriction that would not be enforced", () => {
+  const refusals = (...args: string[]) => readApiServerFlags(args).refusals;
+  for (
+    const flag of [
+      "--authorization-config=/a.yaml",
+      "--authorization-mode=AlwaysDeny",
+      "--allow-privileged=false",
+      "--admission-control-config-file=/a.yaml",
+      "--enable-admission-plugins=NodeRestriction,PodNodeSelector",
+    ]
+  ) assert.match(refusals(flag).join(), /cannot be enforced here/, flag);
+  assert.deepEqual(refusals("--authorization-mode=Node,RBAC", "--allow-privileged=true", "--event-ttl=1h"), []);
+});

@@ -8,12 +8,13 @@ import {
   type ServerConfig,
 } from "../../apiserver/mod.ts";
 import { parseYaml } from "../../api/codec/yaml.ts";
-import { unshared } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { textOfFile } from "../../base/text_file.ts";
 import type { Component, Platform } from "../../platform/mod.ts";
-import { snapshotPath } from "./etcd.ts";
+import type { LocalStore } from "../../store/mod.ts";
+import { directoryPath } from "./etcd.ts";
 import { type ApiServerFlags, type FlagName, readApiServerFlags } from "./flags.ts";
+import { openJournaledStore } from "./journal.ts";
 import type { EnvtestMode } from "./modes.ts";
 import { startTestServer } from "./server.ts";
 
@@ -26,6 +27,7 @@ export async function startKubeApiServer(
   platform: Platform,
 ): Promise<Component> {
   const flags = readApiServerFlags(args);
+  if (flags.refusals.length > 0) throw new Error(flags.refusals.join("; "));
   flags.warnings.forEach((each) => warn(each));
   const inCertDir = (name: string) => `${flags.last("cert-dir") ?? "/var/run/kubernetes"}/${name}`;
   const cert = readFile(flags, "tls-cert-file", inCertDir("apiserver.crt"));
@@ -37,40 +39,45 @@ export async function startKubeApiServer(
     policy: parseAuditPolicy(parseYaml(readFile(flags, "audit-policy-file")).value),
     log: openAuditFile(auditPath === "-" ? "/dev/stdout" : auditPath, platform),
   };
-  const etcd = platform.network.http.client({ http2: false, direct: true });
-  // A real etcd, or none, has no snapshot for us: the store then starts empty.
-  async function callEtcd(init: RequestInit): Promise<Uint8Array | undefined> {
-    const [url] = flags.list("etcd-servers");
-    if (url === undefined) return undefined;
-    try {
-      const response = await etcd.fetch(url + snapshotPath, { ...init, signal: AbortSignal.timeout(etcdTimeoutMs) });
-      const body = await response.bytes();
-      return response.status === 200 ? body : undefined;
-    } catch (error) {
-      // A suite may stop etcd first, so only a failure at the start is worth a word.
-      if (init.method === undefined) {
-        warn(`starting with an empty store, since etcd did not answer: ${errorMessage(error)}`);
-      }
-      return undefined;
-    }
-  }
+  const config = { ...configOf(flags, tls.ca), admissionPlugins: pluginsOf(flags, warn), ...audit && { audit } };
   const server = await startTestServer({
     mode,
     host: flags.last("bind-address") ?? "127.0.0.1",
     port: Number(flags.last("secure-port") ?? 6443),
     tls,
     featureGates: flags.featureGates,
-    config: { ...configOf(flags, tls.ca), admissionPlugins: pluginsOf(flags, warn), ...audit && { audit } },
-    snapshot: await callEtcd({}),
+    config,
+    store: await openStore(flags.list("etcd-servers")[0], warn, platform),
   }, platform);
   return {
     ready: server.ready,
     // The process exits next, so nothing is drained: clients that still watch would only delay it.
     async stop() {
       if (audit) await audit.log.close();
-      await callEtcd({ method: "PUT", body: unshared(server.store.snapshotBytes()) });
     },
   };
+}
+
+/** Undefined: there is no stand-in for etcd, and the store lives in memory alone. */
+async function openStore(
+  etcdUrl: string | undefined,
+  warn: (message: string) => void,
+  platform: Platform,
+): Promise<LocalStore | undefined> {
+  if (etcdUrl === undefined) return undefined;
+  const etcd = platform.network.http.client({ http2: false, direct: true });
+  let directory: string;
+  try {
+    const response = await etcd.fetch(etcdUrl + directoryPath, { signal: AbortSignal.timeout(etcdTimeoutMs) });
+    directory = await response.text();
+    if (response.status !== 200) throw new Error("it is not the stand-in");
+  } catch (error) {
+    warn(`starting with an empty store that a restart loses, since etcd cannot keep it: ${errorMessage(error)}`);
+    return undefined;
+  } finally {
+    etcd.close();
+  }
+  return await openJournaledStore(directory, platform);
 }
 
 function readFile(flags: ApiServerFlags, name: FlagName, byDefault?: string): string {

@@ -24,9 +24,9 @@ export interface TestServerOptions {
   readonly tls: TlsIdentity;
   readonly config: Pick<ServerConfig, "serviceAccount"> & Partial<ServerConfig>;
   readonly featureGates?: readonly FeatureGate[];
-  /** The store's state to start from. */
-  readonly snapshot?: Uint8Array | undefined;
-  /** The revision that an empty store starts at. */
+  /** Absent: a new one in memory. */
+  readonly store?: LocalStore | undefined;
+  /** The revision that a new store starts at. */
   readonly revision?: number;
   readonly filter?: ServerDeps["filter"];
 }
@@ -48,7 +48,7 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
     tls: { ...tls, clientCertificates: true, ...config.frontProxy && { proxyCa: config.frontProxy.ca } },
     handler: async (request, context) => (await started.promise)(request, context),
   });
-  const store = createLocalStore(platform, { snapshot: options.snapshot, revision: options.revision });
+  const store = options.store ?? createLocalStore(platform, { revision: options.revision });
   let kubelet: HttpHandler = () => new Response("No kubelet runs in this mode", { status: 503 });
   const server = createApiServer({
     name: "envtest",

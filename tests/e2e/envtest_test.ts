@@ -17,11 +17,11 @@ Deno.test("the stand-ins start as envtest starts etcd and kube-apiserver", async
   assert.doesNotMatch(succeeded(selected), /--insecure-port/);
 
   await t.step(
-    "no controller runs, unknown flags are logged, and objects survive a restart of the apiserver",
+    "no controller runs, unknown flags are logged, and objects survive restarts",
     async () => {
       await using driver = new EnvtestDriver();
       const client = await driver.writeKeys();
-      await driver.startEtcd(`${directory}/etcd`);
+      const etcd = await driver.startEtcd(`${directory}/etcd`);
       const server = await driver.startApiServer(`${directory}/kube-apiserver`, "--no-such-flag=1");
       const { metadata } = await client.create<ConfigMap>(configMaps, {
         metadata: { name: "kept", namespace: "default" },
@@ -29,8 +29,14 @@ Deno.test("the stand-ins start as envtest starts etcd and kube-apiserver", async
       assert.match(await Deno.readTextFile(`${directory}/warnings.log`), /--no-such-flag is not supported/);
       server.kill("SIGTERM");
       assert.equal((await server.status).code, 0);
-      await driver.startApiServer(`${directory}/kube-apiserver`);
+      const second = await driver.startApiServer(`${directory}/kube-apiserver`);
       assert.deepEqual((await client.get<ConfigMap>(configMaps, "kept", "default")).metadata, metadata);
+      await client.create(configMaps, { metadata: { name: "later", namespace: "default" } });
+      for (const each of [second, etcd]) each.kill("SIGKILL");
+      await Promise.all([second.status, etcd.status]);
+      await driver.startEtcd(`${directory}/etcd`);
+      await driver.startApiServer(`${directory}/kube-apiserver`);
+      assert.equal((await client.get(configMaps, "later", "default")).metadata?.name, "later");
       assert.deepEqual((await client.list(serviceAccounts)).items, []);
     },
   );
