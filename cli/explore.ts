@@ -8,7 +8,7 @@ import { readUserFile, requireWritableFile, writeUserFile } from "../cluster/use
 import { explore } from "../experiments/explore/explore.ts";
 import { type Fault, readFault } from "../experiments/explore/faults.ts";
 import { operatorUser } from "../experiments/explore/injector.ts";
-import { findingText, junitXml, type Report } from "../experiments/explore/report.ts";
+import { coverageText, findingText, junitXml, type Report } from "../experiments/explore/report.ts";
 import { readScenario } from "../experiments/explore/scenario.ts";
 import { createDenoPlatform } from "../platform/deno/mod.ts";
 import { bad, note, ok, print, progress, progressLine } from "./output.ts";
@@ -22,6 +22,7 @@ interface ExploreRequest {
   readonly rest: number;
   readonly settle: number;
   readonly wait: number;
+  readonly allowCrashes: boolean;
   readonly save: string;
   readonly replay: string | undefined;
   readonly junit: string | undefined;
@@ -54,6 +55,7 @@ export async function exploreOperator(request: ExploreRequest): Promise<number> 
       ...{ scenario, runs, seed, jobs, mode, replay, directory },
       ...{ restMs: request.rest, settleMs: request.settle, waitMs: request.wait },
       command: request.operator,
+      allowCrashes: request.allowCrashes,
       keys: await createTestKeys(operatorUser),
       signal: interrupted.signal,
       onProgress(text, isMilestone) {
@@ -72,7 +74,7 @@ export async function exploreOperator(request: ExploreRequest): Promise<number> 
     note(`Not compared, because they differ without faults too: ${masked.slice(0, maskedShownMax).join(", ")}${more}`);
   }
   const effort = `${records.length} runs, ${Math.round((performance.now() - startedMs) / 1000)} s`;
-  if (finding === null) ok(`No bug found (${effort})`);
+  if (finding === null) ok(`No bug found (${effort}): ${coverageText(report)}`);
   else {
     print(findingText(finding));
     bad(`Found a bug (${effort})`);

@@ -1,7 +1,7 @@
 import { failedError } from "../../cluster/errors.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { crashPlans, type Fault, seededPlans, type StepActivity } from "./faults.ts";
+import { apiFaults, crashPlans, type Fault, faultText, seededPlans, type StepActivity } from "./faults.ts";
 import { differenceText, type Finding, type Report, type RunRecord } from "./report.ts";
 import { type Baseline, type RunResult, runScenario, type RunSettings } from "./run.ts";
 import { differences, maskOf } from "./state.ts";
@@ -38,6 +38,8 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
     records.push({
       phase,
       faults,
+      injected: result.injected,
+      crashes: result.crashes,
       hasFailed: result.failure !== null,
       seconds: (platform.clock.monotonic() - startedMs) / 1000,
     });
@@ -49,12 +51,16 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
   while (quiet.length < 2) {
     const result = await run("quiet", [], null);
     if (result.failure !== null) {
-      return { records, seed, masked: [], finding: { faults: [], result, failed: 1, tried: 1 } };
+      return { records, seed, masked: [], untried: 0, finding: { faults: [], result, failed: 1, tried: 1 } };
     }
     quiet.push(result);
   }
   const { baseline, steps } = baselineOf(quiet as [RunResult, RunResult], settings.restMs);
-  const report = (finding: Finding | null): Report => ({ records, seed, masked: [...baseline.masked], finding });
+  function report(finding: Finding | null): Report {
+    const tried = new Set(records.flatMap(({ faults }) => faults.map(faultText)));
+    const untried = replay === null ? apiFaults(steps).filter((fault) => !tried.has(faultText(fault))).length : 0;
+    return { records, seed, masked: [...baseline.masked], untried, finding };
+  }
 
   /** Null if the faults do no harm in any of the runs. */
   async function confirm(faults: readonly Fault[], known: RunResult | null): Promise<Finding | null> {

@@ -83,11 +83,18 @@ Deno.test("junitXml() keeps an operator's text as text", () => {
     steps: [],
     watched: new Set<string>(),
     pauseMs: 0,
+    crashes: 1,
     injected: 0,
     story: [],
     failure,
     output: "</failure>\x1b&",
   };
-  const xml = junitXml({ records: [], seed: 1, masked: [], finding: { faults: [], result, failed: 1, tried: 1 } });
+  const xml = junitXml({
+    records: [],
+    seed: 1,
+    masked: [],
+    untried: 0,
+    finding: { faults: [], result, failed: 1, tried: 1 },
+  });
   assert.match(xml, /failures="1".*&lt;\/failure&gt;\?&amp;/s);
 });

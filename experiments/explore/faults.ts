@@ -39,14 +39,19 @@ export function crashPlans(steps: readonly StepActivity[]): Fault[][] {
   ]);
 }
 
-/** Deals faults from a shuffled list of all possible ones, so that each is tried once before any is repeated. */
-export function seededPlans(steps: readonly StepActivity[], seed: number, count: number): Fault[][] {
-  const all = steps.flatMap(({ writes, notified }, step): Fault[] => [
+/** Every fault of the API that can hit an operator with this activity. */
+export function apiFaults(steps: readonly StepActivity[]): Fault[] {
+  return steps.flatMap(({ writes, notified }, step): Fault[] => [
     ...(["conflict", "lost-response"] as const).flatMap((kind) => upTo(writes).map((write) => ({ kind, step, write }))),
     ...(["lag", "broken-watch"] as const).flatMap((kind) =>
       step === 0 ? [] : notified.toSorted().map((resource) => ({ kind, step, resource }))
     ),
   ]);
+}
+
+/** Deals faults from a shuffled list of all possible ones, so that each is tried once before any is repeated. */
+export function seededPlans(steps: readonly StepActivity[], seed: number, count: number): Fault[][] {
+  const all = apiFaults(steps);
   const crashes = crashPlans(steps).flat();
   const random = prng(seed);
   let remaining: Fault[] = [];

@@ -6,6 +6,10 @@ import type { Difference } from "./state.ts";
 export interface RunRecord {
   readonly phase: "quiet" | "crash" | "seeded" | "shrink" | "rerun";
   readonly faults: readonly Fault[];
+  /** How many of the faults took place. */
+  readonly injected: number;
+  /** How often the operator ended by itself. */
+  readonly crashes: number;
   readonly hasFailed: boolean;
   readonly seconds: number;
 }
@@ -23,6 +27,8 @@ export interface Report {
   readonly seed: number;
   /** Fields that were not compared because they differ without faults too. */
   readonly masked: readonly string[];
+  /** How many of the possible API faults no run has tried. */
+  readonly untried: number;
   readonly finding: Finding | null;
 }
 
@@ -33,6 +39,7 @@ const valueLengthMax = 200;
 const verdicts: Readonly<Record<Failure["reason"], string>> = {
   differs: "the objects differ from those of a run without faults",
   restless: "the writes do not come to rest",
+  exits: "the operator has crashed (--allow-crashes accepts that)",
   crashes: "the operator keeps crashing",
   hangs: "the operator sends no request since it was started again",
   refused: "a write of the scenario is refused",
@@ -46,6 +53,17 @@ export function differenceText(all: readonly Difference[]): string {
       : `  ${object}: ${field} is ${shown(actual)}, expected ${shown(expected)}`
   );
   return [...lines, ...all.length > lines.length ? [`  and ${all.length - lines.length} more`] : []].join("\n");
+}
+
+/** Says what a search has covered, so that one whose faults never took place does not pass for a thorough one. */
+export function coverageText({ records, untried }: Report): string {
+  const total = (count: (record: RunRecord) => number) => records.reduce((sum, each) => sum + count(each), 0);
+  const crashes = total(({ crashes }) => crashes);
+  return [
+    `${total(({ injected }) => injected)} of ${total(({ faults }) => faults.length)} planned faults fired`,
+    ...untried === 0 ? [] : [`${untried} possible ones were never tried (raise --runs)`],
+    ...crashes === 0 ? [] : [`the operator crashed by itself ${crashes} time${crashes === 1 ? "" : "s"}`],
+  ].join("; ");
 }
 
 function verdictOf({ result: { failure } }: Finding): string {
@@ -63,7 +81,7 @@ export function findingText(finding: Finding): string {
     ...lines.length < story.length ? ["  (later writes are left out)"] : [],
     "",
     `${verdictOf(finding)}${failure?.differences.length ? `:\n${differenceText(failure.differences)}` : "."}`,
-    ...failure?.reason === "crashes" || failure?.reason === "hangs"
+    ...["exits", "crashes", "hangs"].includes(failure?.reason ?? "")
       ? ["", "The operator's last output:", output.trimEnd()]
       : [],
     "",

@@ -28,6 +28,8 @@ export interface RunSettings {
   readonly settleMs: number;
   /** The limit for the operator's start, and for a step. */
   readonly waitMs: number;
+  /** An operator that exits under a fault is only restarted, and not reported. */
+  readonly allowCrashes?: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -44,7 +46,7 @@ export interface Baseline {
 
 export interface Failure {
   readonly step: number;
-  readonly reason: "differs" | "restless" | "crashes" | "hangs" | "refused";
+  readonly reason: "differs" | "restless" | "exits" | "crashes" | "hangs" | "refused";
   readonly differences: readonly Difference[];
 }
 
@@ -53,9 +55,11 @@ export interface RunResult extends Omit<Baseline, "masked"> {
   readonly failure: Failure | null;
   /** How many of the faults took place. A write with that number may not come. */
   readonly injected: number;
+  /** How often the operator ended by itself. */
+  readonly crashes: number;
   /** What happened, a line each. Faults begin with "!". */
   readonly story: readonly string[];
-  /** The end of the operator's output. */
+  /** The end of the operator's output, or of its output when it last ended by itself. */
   readonly output: string;
 }
 
@@ -101,6 +105,7 @@ class Run {
   #state: State | null = null;
   #lastChangeMs = 0;
   #crashes = 0;
+  #outputAtCrash: string | null = null;
   #stopping: Promise<void> = Promise.resolve();
 
   constructor(settings: RunSettings, baseline: Baseline | null, platform: Platform) {
@@ -137,12 +142,16 @@ class Run {
       failure = isPerformed
         ? await this.#awaitRest(index, transport)
         : { step: index, reason: "refused", differences: [] };
+      if (failure === null && this.#crashes > 0 && this.#settings.allowCrashes !== true) {
+        failure = { step: index, reason: "exits", differences: [] };
+      }
       states.push(this.#currentState());
       steps.push(this.injector.activity);
       if (index === 0) watched = this.injector.watched;
     }
-    const { injector: { longestPauseMs, injected }, operator: { output } } = this;
-    return { states, steps, watched, pauseMs: longestPauseMs, failure, injected, story: this.#story, output };
+    const { longestPauseMs: pauseMs, injected } = this.injector;
+    const output = (failure?.reason === "hangs" ? null : this.#outputAtCrash) ?? this.operator.output;
+    return { states, steps, watched, pauseMs, failure, injected, crashes: this.#crashes, story: this.#story, output };
   }
 
   #record(line: string): void {
@@ -182,6 +191,7 @@ class Run {
         throw this.#operatorError(`ended with ${operator.exit} although no fault was injected`);
       }
       this.#record(`the operator ends with ${operator.exit}, and starts again`);
+      this.#outputAtCrash = operator.output;
       if (++this.#crashes > crashesMax) return false;
       await this.#kill();
     }

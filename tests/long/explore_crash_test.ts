@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { TestHome } from "../e2e/harness.ts";
+
+/** The operator creates one ConfigMap, and crashes if that is refused. The next start repairs everything. */
+const operator = `
+const { clusters: [{ cluster }], users: [{ user }] } = JSON.parse(Deno.readTextFileSync(Deno.env.get("KUBECONFIG")));
+const [cert, key] = [atob(user["client-certificate-data"]), atob(user["client-key-data"])];
+const client = Deno.createHttpClient({ caCerts: [atob(cluster["certificate-authority-data"])], cert, key });
+const { status } = await fetch(cluster.server + "/api/v1/namespaces/default/configmaps", {
+  client, method: "POST", headers: { "content-type": "application/json" }, body: '{"metadata":{"name":"made"}}',
+});
+if (status >= 500) throw new Error("unhandled status " + status);
+setInterval(() => {}, 1000);
+`;
+
+Deno.test("explore reports an operator that crashes under a fault, and how many faults fired", async () => {
+  await using test = await TestHome.make();
+  await Deno.writeTextFile(`${test.home}/operator.js`, operator);
+  await Deno.writeTextFile(`${test.home}/scenario.yaml`, "{apiVersion: v1, kind: ConfigMap, metadata: {name: given}}");
+  const explore = (...flags: string[]) =>
+    test.cluster([
+      ...["explore", "--setup", "scenario.yaml", "--runs", "2", "--jobs", "3", ...flags],
+      ...["--", Deno.execPath(), "run", "--allow-all", "--no-config", "operator.js"],
+    ], { cwd: test.home, timeoutMs: 300_000 });
+  const found = await explore();
+  assert.equal(found.code, 4, found.stderr);
+  assert.match(found.stdout, /the operator has crashed.*unhandled status 50\d/s);
+  const allowed = await explore("--allow-crashes");
+  assert.equal(allowed.code, 0, allowed.stderr);
+  assert.match(allowed.stdout + allowed.stderr, /[1-9]\d* of \d+ planned faults fired; the operator crashed by itself/);
+});
