@@ -1,4 +1,5 @@
 import type { KubeObject } from "../../api/meta.ts";
+import { isIpv4 } from "../../api/names.ts";
 import {
   csiNodes,
   leases,
@@ -49,6 +50,7 @@ function restrictCreate(node: string, info: ResourceInfo, object: KubeObject): v
     if ((object.metadata?.ownerReferences?.length ?? 0) > 0) {
       throw deny(nodes, name, "is not allowed to set ownerReferences", node);
     }
+    restrictMachineAddress(node, object);
   }
   if (info === leases && name !== node) {
     throw forbidden(leases, name, "can only access node lease with the same name as the requesting node");
@@ -104,6 +106,19 @@ function restrictUpdate(
       throw deny(nodes, name, `is not allowed to remove ${key}`, node);
     }
   }
+  const address = (of: KubeObject) => of.metadata?.annotations?.[machineAnnotation];
+  if (address(object) !== address(old)) restrictMachineAddress(node, object);
+  // A pod range belongs to the oldest Node that has it, so an old Node without one could take a newer machine's.
+  if (text(dig(object, "spec", "podCIDR")) !== text(dig(old, "spec", "podCIDR"))) {
+    throw deny(nodes, name, "is not allowed to modify podCIDR", node);
+  }
+}
+
+/** Every machine routes the Node's pods to this address. */
+function restrictMachineAddress(node: string, { metadata }: KubeObject): void {
+  const address = metadata?.annotations?.[machineAnnotation];
+  if (address === undefined || isIpv4(address)) return;
+  throw deny(nodes, node, `is not allowed to set ${machineAnnotation} to anything but an IPv4 address`, node);
 }
 
 /** Of a claim, a kubelet reports what its resizing came to. */

@@ -385,3 +385,17 @@ Deno.test("a page of another site can neither write nor open a WebSocket with th
   assert.equal((await server.get(`${pods}/p/exec?command=ls`, { headers: socket })).code, 403);
   assert.equal((await server.get(configMaps, { headers: { origin: "https://evil.test" } })).code, 200);
 });
+
+Deno.test("a kubelet may not give its Node an address that is none, or a pod range", async () => {
+  await using server = await start();
+  const as = node("n1");
+  const at = (address: string) => ({ metadata: { name: "n1", annotations: { "sauropod.dev/machine": address } } });
+  assert.equal((await server.post("/api/v1/nodes", at("invalid"), { as })).code, 403);
+  assert.equal((await server.post("/api/v1/nodes", at("192.0.2.9"), { as })).code, 201);
+  for (const path of ["/api/v1/nodes/n1", "/api/v1/nodes/n1/status"]) {
+    assert.equal((await server.patch(path, at("invalid"), { as })).code, 403, path);
+  }
+  const spec = { podCIDR: "10.64.237.0/24", podCIDRs: ["10.64.237.0/24"] };
+  assert.match((await server.patch("/api/v1/nodes/n1", { spec }, { as })).body.message, /modify podCIDR/);
+  assert.equal((await server.patch("/api/v1/nodes/n1", at("192.0.2.10"), { as })).code, 200);
+});

@@ -3,10 +3,18 @@ import type { CertificateSigningRequest, Node } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { certificateSigningRequests, nodes as nodeResource } from "../../api/resources.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { createInformer } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { Certificates, Component, Platform, Timer } from "../../platform/mod.ts";
-import { hasOwnRange, type MachineIdentity, mayServeAs, type Neighbour, planMachines } from "./neighbours.ts";
+import {
+  hasOwnRange,
+  type MachineIdentity,
+  type MachinePlan,
+  mayServeAs,
+  type Neighbour,
+  planMachines,
+} from "./neighbours.ts";
 import { machineAnnotation } from "./spec.ts";
 
 /** This machine's routes to the pods of other machines. */
@@ -58,31 +66,40 @@ export function startMachineController(
 
   async function settle(): Promise<void> {
     const { assignments, leaving, neighbours } = planMachines(nodes.list(), identity);
+    const failures: unknown[] = [];
+    // A Node or a request that cannot be handled must not keep the others waiting.
+    const confined = (work: Promise<unknown>) => work.catch((error) => void failures.push(error));
     if (isLeader?.()) {
-      for (const { node, podCidr } of assignments) {
-        await client.patch(nodeResource, { name: node }, "merge", { spec: { podCIDR: podCidr, podCIDRs: [podCidr] } });
-        log.info("a machine joins", { node, podCidr });
-      }
+      for (const assignment of assignments) await confined(assign(assignment));
       for (const node of leaving) {
-        await client.delete(nodeResource, node);
-        log.info("a machine has left", { node });
+        await confined(client.delete(nodeResource, node).then(() => log.info("a machine has left", { node })));
       }
-      for (const request of requests.list()) await judge(request);
+      for (const request of requests.list()) await confined(judge(request));
     }
-    await connect(neighbours);
+    await connect(neighbours, confined);
+    if (failures.length > 0) throw failures[0];
   }
 
-  async function connect(neighbours: readonly Neighbour[]): Promise<void> {
+  async function assign({ node, podCidr }: MachinePlan["assignments"][number]): Promise<void> {
+    await client.patch(nodeResource, { name: node }, "merge", { spec: { podCIDR: podCidr, podCIDRs: [podCidr] } });
+    log.info("a machine joins", { node, podCidr });
+  }
+
+  async function connect(
+    neighbours: readonly Neighbour[],
+    confined: (work: Promise<unknown>) => Promise<unknown>,
+  ): Promise<void> {
     const wanted = new Map(neighbours.map((each) => [`${each.podCidr} ${each.machine}`, each]));
     const peers = [...new Set(neighbours.flatMap(({ machine, podCidr }) => [`${machine}/32`, podCidr]))];
     if (peers.join() !== admitted) await routes.admit(peers);
     admitted = peers.join();
-    for (const [key, neighbour] of open) if (!wanted.has(key)) await routes.close(neighbour);
+    for (const [key, neighbour] of open) if (!wanted.has(key)) await confined(routes.close(neighbour));
     open = wanted;
     const problems: string[] = [];
     const joinedFrom = nodes.get(identity.joinedAs ?? "")?.metadata?.annotations?.[machineAnnotation];
     for (const neighbour of neighbours) {
-      const problem = await routes.open(neighbour, joinedFrom);
+      const problem = await routes.open(neighbour, joinedFrom)
+        .catch((error) => `pods of ${neighbour.node} are unreachable: ${errorMessage(error)}`);
       if (problem !== null) problems.push(problem);
     }
     const count = `${neighbours.length} node${neighbours.length === 1 ? "" : "s"} elsewhere`;

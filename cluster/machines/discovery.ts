@@ -5,7 +5,7 @@ import { poll } from "../../platform/async/mod.ts";
 import type { CallHttps, Platform } from "../../platform/mod.ts";
 import { CliError, failedError, notReadyError } from "../errors.ts";
 import { authorityHash } from "./authority_hash.ts";
-import { type BootstrapToken, tokenText } from "./token.ts";
+import type { BootstrapToken } from "./token.ts";
 import { clusterInfoPath } from "./join_objects.ts";
 
 /**
@@ -91,7 +91,7 @@ export function unknownToken({ id }: BootstrapToken): CliError {
 async function requireSigned(content: string, signature: string, token: BootstrapToken): Promise<void> {
   const { detachedJws } = await import("../../controllers/mod.ts");
   if (signature === await detachedJws(content, token.id, token.secret)) return;
-  throw failedError(`The token ${tokenText(token)} is not the cluster's: its second half differs`, {
+  throw failedError(`The token ${token.id} is not the cluster's: its second half differs`, {
     hint: "copy the whole command that deno task cluster token create has printed",
   });
 }

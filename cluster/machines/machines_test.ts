@@ -46,6 +46,17 @@ Deno.test("planMachines() gives each machine that joins a range of its own, and 
   assert.deepEqual(asC.neighbours, [home, b]);
 });
 
+Deno.test("planMachines() routes nothing to a Node whose address or range would harm the other machines", () => {
+  const addresses = ["invalid", "", "127.0.0.1", "0.0.0.0", "224.0.0.1", "10.64.1.5", "192.168.1.2/8"];
+  const ranges = ["10.64.0.0/16", "10.64.1.0/25", "10.64.240.0/24", "10.64.0.0/24"];
+  const nodes = [
+    ...addresses.map((address, i) => node(`a${i}`, `10.64.${200 + i}.0/24`, address)),
+    ...ranges.map((range, i) => node(`r${i}`, range, "192.168.1.3")),
+    node("good", "10.64.237.0/24", "192.168.1.2"),
+  ];
+  assert.deepEqual(planMachines(nodes, first).neighbours.map(({ node }) => node), ["good"]);
+});
+
 Deno.test("mayServeAs() lets a joined machine's kubelet serve by its own name and address, and nobody by another's", () => {
   const own = {
     username: "system:node:b",

@@ -1,4 +1,5 @@
 import type { Node } from "../../api/gen/types.ts";
+import { isIpv4 } from "../../api/names.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 
 /** Which of the cluster's machines this one is. */
@@ -46,10 +47,11 @@ export function planMachines(
     const joinedFrom = metadata?.annotations?.[machineAnnotation];
     if (joinedFrom !== undefined && metadata?.annotations?.[leavingAnnotation] !== undefined) leaving.push(node);
     else if (podCidr !== "") {
-      // Simulated nodes' pods have addresses that nobody dials.
-      if (!podCidr.startsWith(`${podPrefix}.`) || node === joinedAs || owners.get(podCidr) !== node) continue;
+      // Simulated nodes' pods have addresses that nobody dials. A worker may create its Node with any range, and a
+      // narrower one, or that of the Services, would draw others' traffic.
+      if (!isNodeRange(podCidr, podPrefix) || node === joinedAs || owners.get(podCidr) !== node) continue;
       const machine = joinedFrom ?? (joinedAs === null ? null : homeAddress);
-      if (machine !== null) neighbours.push({ node, podCidr, machine });
+      if (machine !== null && isMachineAddress(machine, podPrefix)) neighbours.push({ node, podCidr, machine });
     } else if (joinedFrom !== undefined) {
       const number = firstFree((each) => taken.has(rangeOf(each)));
       if (number === null) continue;
@@ -58,6 +60,17 @@ export function planMachines(
     }
   }
   return { assignments, leaving, neighbours };
+}
+
+function isNodeRange(podCidr: string, podPrefix: string): boolean {
+  const number = Number(podCidr.split(".")[2]);
+  return number >= 1 && number <= highestNumber && podCidr === `${podPrefix}.${number}.0/24`;
+}
+
+/** A worker writes its own address, and every machine's firewall and routes take it. */
+function isMachineAddress(address: string, podPrefix: string): boolean {
+  const firstByte = Number(address.split(".")[0]);
+  return isIpv4(address) && ![0, 127].includes(firstByte) && firstByte < 224 && !address.startsWith(`${podPrefix}.`);
 }
 
 function firstFree(isTaken: (number: number) => boolean): number | null {
@@ -79,10 +92,8 @@ export function rangeOwners(nodes: readonly Readonly<Node>[]): Map<string | unde
 
 /** Only a range that this cluster could have given to this Node proves an address. */
 export function hasOwnRange(node: Readonly<Node>, nodes: readonly Readonly<Node>[], podPrefix: string): boolean {
-  const podCidr = node.spec?.podCIDR;
-  const number = Number(podCidr?.split(".")[2]);
-  return number >= 1 && number <= highestNumber && podCidr === `${podPrefix}.${number}.0/24` &&
-    rangeOwners(nodes).get(podCidr) === node.metadata?.name;
+  const podCidr = node.spec?.podCIDR ?? "";
+  return isNodeRange(podCidr, podPrefix) && rangeOwners(nodes).get(podCidr) === node.metadata?.name;
 }
 
 /** Whether a kubelet may have the certificate that it wants to serve with: for its own name and its node's address alone. */
