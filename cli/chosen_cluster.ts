@@ -8,7 +8,11 @@ import { clusterNames } from "../cluster/spec_file.ts";
 export async function chosenCluster(name: string, sources: Sources): Promise<string> {
   if (sources.has("name")) return name;
   const names = await clusterNames();
-  if (names.length === 0 || names.includes(name)) return name;
+  if (names.includes(name)) return name;
+  if (names.length === 0) {
+    // The verb then says that the cluster's directory is gone.
+    return (await import("../cluster/lifecycle/displaced.ts")).displacements()[0]?.name ?? name;
+  }
   if (names.length === 1) return names[0] ?? name;
   // Loaded when needed: it brings the YAML library.
   const { contextNameOf, currentContext } = await import("../cluster/kubeconfig/kubeconfig_file.ts");

@@ -4,6 +4,7 @@ import { machineChecks } from "../cluster/doctor/machine_checks.ts";
 import { readClusters } from "../cluster/doctor/read_clusters.ts";
 import { readMachine } from "../cluster/doctor/read_machine.ts";
 import { type ExitCode, exitCode } from "../cluster/errors.ts";
+import { displacements } from "../cluster/lifecycle/displaced.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import type { UpRequest } from "../cluster/lifecycle/provision.ts";
 import { print, progress, table } from "./output.ts";
@@ -12,9 +13,14 @@ import { print, progress, table } from "./output.ts";
 export async function doctor(runtime: UpRequest["runtime"], output: "text" | "json"): Promise<ExitCode> {
   const platform = toolPlatform();
   const [machine, clusters] = await Promise.all([readMachine(runtime, platform), readClusters(platform)]);
+  const displaced = displacements();
   const found: (NamedFinding & { readonly cluster?: string })[] = [
     ...judgeAll(machineChecks, machine),
-    ...clusters.flatMap((each) => judgeAll(clusterChecks, each).map((named) => ({ ...named, cluster: each.name }))),
+    ...displaced.map(({ name, cause, cure }) => {
+      return { check: "directory", cluster: name, finding: { state: "missing", says: cause, way: cure } } as const;
+    }),
+    ...clusters.filter(({ name }) => !displaced.some((each) => each.name === name))
+      .flatMap((each) => judgeAll(clusterChecks, each).map((named) => ({ ...named, cluster: each.name }))),
   ];
   const missing = found.filter(({ finding }) => finding.state === "missing").length;
   if (output === "json") {

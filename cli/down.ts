@@ -2,6 +2,7 @@ import { removeCluster, stopCluster } from "../cluster/lifecycle/bring_up.ts";
 import { DeadlineError } from "../cluster/deadlines.ts";
 import { clusterDirectories, directoryState } from "../cluster/directory.ts";
 import { homeDirectory } from "../cluster/home.ts";
+import { displacements } from "../cluster/lifecycle/displaced.ts";
 import { askSettledStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { balancerUrl } from "../cluster/model/addresses.ts";
 import { checkName, clusterNames, readSpec } from "../cluster/spec_file.ts";
@@ -12,8 +13,9 @@ import { bad, note, ok, print, progress, table } from "./output.ts";
 export async function down(name: string | null): Promise<void> {
   const platform = toolPlatform();
   const failures: unknown[] = [];
-  for (const each of name === null ? await clusterDirectories() : [checkName(name)]) {
-    if (await directoryState(each) === "absent") {
+  const displaced = displacements().map((each) => each.name);
+  for (const each of name === null ? new Set([...await clusterDirectories(), ...displaced]) : [checkName(name)]) {
+    if (await directoryState(each) === "absent" && !displaced.includes(each)) {
       progress(`No cluster named "${each}": nothing to remove`);
       const others = await clusterNames();
       if (others.length > 0) note(`choose one with --name: ${others.join(", ")}`);
@@ -54,13 +56,14 @@ interface ListedCluster {
 export async function list(output: "text" | "json"): Promise<void> {
   const platform = toolPlatform();
   const rows: ListedCluster[] = [];
+  const displaced = displacements();
   for (const name of await clusterNames()) {
     const spec = await readSpec(name);
     if (spec === null) continue;
     const state = await askSettledStatus(name, platform).then((status): ListedCluster["state"] => {
       return status === null || spec.isRemoved
         ? "Stopped"
-        : status.components.every((each) => each.ready)
+        : status.components.every((each) => each.ready) && !displaced.some((each) => each.name === name)
         ? "Ready"
         : "NotReady";
     }, (error): "NotReady" => {
@@ -78,6 +81,7 @@ export async function list(output: "text" | "json"): Promise<void> {
       directory: `${homeDirectory()}/${name}`,
     });
   }
+  for (const { cause, cure } of displaced) note(`${cause}: ${cure}`);
   if (output === "json") return print(JSON.stringify(rows, null, 2));
   if (rows.length === 0) return progress("No clusters. deno task cluster up makes one");
   print(table(

@@ -108,7 +108,12 @@ export function clusterVerb<const F extends Flags = None, const A extends Argume
     flags: { name: nameFlag, ...flags },
     async run(given, sources) {
       const name = String(given.name);
-      const cluster = await requireSpec(destroys === true ? name : await chosenCluster(name, sources));
+      const chosen = destroys === true ? name : await chosenCluster(name, sources);
+      const cluster = await requireSpec(chosen).catch(async (error) => {
+        // The cluster may run on without its directory.
+        (await import("../cluster/lifecycle/displaced.ts")).requireInPlace(chosen);
+        throw error;
+      });
       if (cluster.joined !== undefined && isWorkerOnly(cluster) && onWorkers !== true) {
         const what = `Cluster "${cluster.name}" lives on ${cluster.joined.server}, and this machine has joined it`;
         throw usageError(what, { hint: `there, ${definition.name} works` });

@@ -17,6 +17,7 @@ export const status = clusterVerb({
     ]);
     const platform = toolPlatform();
     if (cluster.isRemoved) (await import("../../cluster/lifecycle/bring_up.ts")).requireMembership(cluster);
+    (await import("../../cluster/lifecycle/displaced.ts")).requireInPlace(cluster.name);
     if (watch) await (await import("../watch_status.ts")).watchStatus(cluster, platform);
     const state = await statusJson(cluster, platform);
     if (output === "json") print(JSON.stringify(state, null, 2));

@@ -15,6 +15,7 @@ import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { maintainWorkerNetwork } from "./_network.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 import { isRootless } from "../model/spec.ts";
+import { ownMark } from "../lifecycle/cluster_mark.ts";
 
 /**
  * The disk is its user's, not the node's: upstream's parts of it would evict all pods of whoever has a tenth left, though
@@ -105,6 +106,7 @@ async function containersOf({ spec, platform }: Entry, network: PodNetwork): Pro
     denoEnv: Deno.env.toObject(),
     servedPorts: spec.isolateNodes === true ? servedPorts : undefined,
     ids: idsOf(spec),
+    marks: ownMark(),
   };
 }
 

@@ -34,6 +34,16 @@ export function identify(pid: number): ProcessId | null {
   return signalProcess(pid, 0) ? { pid, startTime: "" } : null;
 }
 
+/** Every process but this one; none where there is no /proc. */
+export function runningPids(): number[] {
+  try {
+    return [...Deno.readDirSync("/proc")].map((entry) => Number(entry.name))
+      .filter((pid) => Number.isSafeInteger(pid) && pid !== Deno.pid);
+  } catch {
+    return [];
+  }
+}
+
 /** What {@linkcode identify} gave, as JSON. */
 export function parseProcess(text: string | null): ProcessId | null {
   return asProcess(fieldsOf(text));

@@ -17,6 +17,7 @@ import {
   requireUnusedName,
   writeCreation,
 } from "../directory.ts";
+import { currentDirectoryOf, displacementOf, requireInPlace, restoreFromMark, runningClustersOf } from "./displaced.ts";
 import { CliError, failedError, notReadyError } from "../errors.ts";
 import { publishWellKnownObjects } from "./well_known_objects.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../kubeconfig/kubeconfig_file.ts";
@@ -95,7 +96,7 @@ async function create(
 ): Promise<ClusterSpec> {
   const startedAt = performance.now();
   stretchDeadlines(options.waitMs);
-  checkName(name);
+  requireInPlace(checkName(name));
   using held = new DisposableStack();
   let lock: LifecycleLock | undefined;
   let undoing: Promise<void> | undefined;
@@ -217,7 +218,9 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
       hint: "repeat the command that was to create it",
     });
   }
-  if (await askStatus(name, platform) === null) {
+  if (runningClustersOf(name).original !== null) requireInPlace(name);
+  // The processes of a cluster that was moved use its former path.
+  if (displacementOf(name) !== null || await askStatus(name, platform) === null) {
     await requireContainers(spec);
     await stopProcesses(name, platform);
     held.use(reserveSlice(spec.slice)); // Where it is taken, `withFreePort` says by which address.
@@ -237,7 +240,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     await launchSupervisor(spec, platform);
   } else {
     requireMembership(spec);
-    if (isRootless(spec)) await launchPortForwarder(name, platform);
+    if (isRootless(spec)) await launchPortForwarder(spec, platform);
     await applySpec(liveControl(name, platform), options.waitMs);
   }
   const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
@@ -271,14 +274,25 @@ export async function stopCluster(name: string, containerGraceMs: number, platfo
  * @throws CliError for a directory that is not a cluster's
  */
 export async function removeCluster(name: string, platform: Platform): Promise<readonly string[]> {
-  if (await directoryState(checkName(name)) === "foreign") throw foreignDirectory(name);
+  const [running] = runningClustersOf(checkName(name)).own;
+  const movedTo = running && currentDirectoryOf(running);
+  const isElsewhere = movedTo !== undefined && displacementOf(name) !== null &&
+    await readSpec(name).catch(() => null) === null;
+  if (running !== undefined) await restoreFromMark(running);
+  if (await directoryState(name) === "foreign") {
+    if (running !== undefined) await stopProcesses(name, platform);
+    throw foreignDirectory(name);
+  }
   using _lock = await lockLifecycle(name, takeOverMs).catch(() => null);
-  return await removeLocked(name, platform);
+  const problems = await removeLocked(name, platform);
+  return isElsewhere ? [`Its data was moved to ${movedTo}, and stays there`, ...problems] : problems;
 }
 
 /** {@linkcode removeCluster} for a caller that holds the lifecycle lock. */
 export async function removeLocked(name: string, platform: Platform): Promise<readonly string[]> {
   const spec = await readSpec(name).catch(() => null);
+  // A copy shares its place in the cluster, and its context, with the original.
+  if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   const farewell = (spec?.joined ?? spec?.roster) === undefined
     ? null
     : await (await import("../machines/removal.ts")).deregisterMachine(liveControl(name, platform));

@@ -7,7 +7,7 @@ import { dataDirectory, layout } from "../home.ts";
 import { removeClusterCgroup } from "../host/cluster_cgroup.ts";
 import { workerNetworkOf } from "../network/pod_network.ts";
 import { cgroupNameOf, workerName, workerNumberOf, workerNumbers } from "../model/addresses.ts";
-import { endProcesses, identify, signalProcess } from "../host/processes.ts";
+import { endProcesses, identify, runningPids, signalProcess } from "../host/processes.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 
@@ -19,12 +19,14 @@ const endGraceMs = 6_000;
  * data directory in its environment; a container of an image has an environment of its own, and is the child of one that
  * does. Idempotent.
  * @param options.graceMs how long programs may take after they were asked to end; 0: nobody asks them
+ * @param startedIn the directories in which the cluster was started, if it may have been moved since
  */
 export async function sweepContainers(
   name: string,
   { graceMs, isPlain }: { readonly graceMs: number; readonly isPlain: boolean } = { graceMs: 0, isPlain: false },
+  startedIn: readonly string[] = [],
 ): Promise<void> {
-  const { parents, marked } = readProcessTable(name);
+  const { parents, marked } = readProcessTable(name, startedIn);
   const found: ProcessId[] = [];
   for (const [pid, parent] of parents) {
     if (!marked.has(pid) && !marked.has(parent)) continue;
@@ -39,8 +41,11 @@ export async function sweepContainers(
 }
 
 /** Every process's parent, and the processes that carry the cluster's mark (see {@linkcode sweepContainers}). */
-export function readProcessTable(name: string): { parents: Map<number, number>; marked: Set<number> } {
-  return readMarkedProcesses([`SAUROPOD_CONTAINER_OF=${dataDirectory(name)}\0`]);
+export function readProcessTable(
+  name: string,
+  startedIn: readonly string[] = [],
+): { parents: Map<number, number>; marked: Set<number> } {
+  return readMarkedProcesses([dataDirectory(name), ...startedIn].map((each) => `SAUROPOD_CONTAINER_OF=${each}\0`));
 }
 
 /** Every process's parent, and the processes that have one of these texts in their environment. */
@@ -59,8 +64,15 @@ export function readMarkedProcesses(marks: readonly string[]): ReturnType<typeof
   return { parents, marked };
 }
 
-/** Limits and mounts that containers had on the machine. Idempotent. */
-export async function removeRuntimeState(spec: ClusterSpec, platform: Platform): Promise<void> {
+/**
+ * Limits and mounts that containers had on the machine. Idempotent.
+ * @param startedIn the directories in which the cluster was started, if it may have been moved since
+ */
+export async function removeRuntimeState(
+  spec: ClusterSpec,
+  startedIn: readonly string[],
+  platform: Platform,
+): Promise<void> {
   if (runtimeOf(spec).usesCriSocket) {
     const { removeCriPods } = await import("../../kubelet/runtime/mod.ts");
     await removeCriPods(criOf(spec), platform).catch((error) => {
@@ -68,7 +80,9 @@ export async function removeRuntimeState(spec: ClusterSpec, platform: Platform):
       platform.log.warn("pods may be left in the container runtime", { error: String(error) });
     });
   }
-  await removeLimitsAndMounts(spec, { directory: dataDirectory(spec.name) }, platform);
+  for (const directory of new Set([dataDirectory(spec.name), ...startedIn])) {
+    await removeLimitsAndMounts(spec, { directory }, platform);
+  }
 }
 
 /** What workers that the cluster no longer has have left: limits, mounts, a bridge, files, an identity. Idempotent. */
@@ -112,16 +126,6 @@ async function removeLimitsAndMounts(
   // The kernel names mounts by paths without links.
   const real = await Deno.realPath(of.directory).catch(() => of.directory);
   await launcher.unmount(...await launcher.below(real));
-}
-
-/** Every process but this one; none where there is no /proc. */
-function runningPids(): number[] {
-  try {
-    return [...Deno.readDirSync("/proc")].map((entry) => Number(entry.name))
-      .filter((pid) => Number.isSafeInteger(pid) && pid !== Deno.pid);
-  } catch {
-    return [];
-  }
 }
 
 function parentOf(pid: number): number {

@@ -5,12 +5,12 @@ import type { Platform, ProcessId } from "../../platform/mod.ts";
 import { EntryFiles } from "../bundle.ts";
 import { atSocket, inDirectory } from "../components/component_socket.ts";
 import type { Command } from "../host/command.ts";
-import { entriesOf } from "../host/files.ts";
+import { entriesOf, exists } from "../host/files.ts";
 import { fieldsOf } from "../json.ts";
 import { completeIdentities } from "../pki/identities.ts";
 import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "../supervisor/control.ts";
 import { DeadlineError, stretched, withDeadline } from "../deadlines.ts";
-import { markRemoved, removeDirectory } from "../directory.ts";
+import { markRemoved, removeDirectory, removeTree } from "../directory.ts";
 import { engineFlags } from "../model/engine_flags.ts";
 import { CliError, failedError, notReadyError } from "../errors.ts";
 import type { PublishResult } from "../faults/publisher.ts";
@@ -21,7 +21,9 @@ import { respawning } from "../rootless/respawn.ts";
 import { inNamespacesOf, inOwnNetwork, inUserNamespace } from "../rootless/namespaces.ts";
 import { startUserNetworking } from "../rootless/user_networking.ts";
 import { inHelperScope, supervisorPlacement } from "../host/cluster_cgroup.ts";
-import { removeRuntimeState, sweepContainers } from "./cleanup.ts";
+import { readProcessTable, removeRuntimeState, sweepContainers } from "./cleanup.ts";
+import { markEnvironment } from "./cluster_mark.ts";
+import { currentDirectoryOf, holdsOnlyRemains, runningClustersOf, wasStartedIn } from "./displaced.ts";
 import { clusterNetworkOf, disconnectPods } from "../network/pod_network.ts";
 import { releaseSlice } from "../network/slices.ts";
 import { processesOf } from "../model/topology.ts";
@@ -53,6 +55,7 @@ const standbysMs = 120_000;
 const slowResponseMs = 60_000;
 /** For each clean-up step that depends on another program or on the kernel. */
 const cleanUpMs = 30_000;
+const markedRounds = 5;
 
 export type SupervisorStatus = ControlResponse & { op: "status" };
 
@@ -160,13 +163,13 @@ export async function launchSupervisor(
   await requireWritable(directory);
   await Deno.mkdir(`${directory}/${layout.run}`, { recursive: true, mode: 0o700 });
   await Deno.mkdir(`${directory}/${layout.logs}`, { recursive: true, mode: 0o700 });
-  if (isRootless(spec)) await launchPortForwarder(name, platform);
+  if (isRootless(spec)) await launchPortForwarder(spec, platform);
   const ids = isRootless(spec) ? (await findIdMappings()).ids : null;
   const inNamespaces = (command: Command) =>
     beside === undefined ? inOwnNetwork(command, ids) : inNamespacesOf(command, beside.pid);
   const inCgroup = await supervisorPlacement(spec, beside !== undefined);
   await launch({
-    name,
+    spec,
     what: "supervisor",
     flags: defersStandbys ? ["--defer-standbys"] : [],
     wrap: (command) => inCgroup(isRootless(spec) ? inNamespaces(command) : command),
@@ -176,7 +179,7 @@ export async function launchSupervisor(
   if (!isRootless(spec) || supervisor === null) return;
   // pasta and slirp4netns find the namespaces by the supervisor's pid, so a new supervisor needs a new one.
   await endRecorded(name, [layout.userNetworkingPid]);
-  await startUserNetworking(name, supervisor.pid);
+  await startUserNetworking(name, supervisor.pid, await markEnvironment(spec));
 }
 
 /** Ends the processes that these files of the cluster name. */
@@ -186,13 +189,14 @@ export async function endRecorded(name: string, files: readonly string[]): Promi
 }
 
 /** Starts a rootless cluster's port forwarder, unless it runs already. It is restarted whenever it exits. */
-export async function launchPortForwarder(name: string, platform: Platform): Promise<void> {
+export async function launchPortForwarder(spec: ClusterSpec, platform: Platform): Promise<void> {
+  const { name } = spec;
   const directory = dataDirectory(name);
   const isRunning = async (file: string) => await runningProcess(`${directory}/${file}`) !== null;
   if (await isRunning(layout.forwarderRespawnPid) || await isRunning(layout.forwarderPid)) return;
   const { ids } = await findIdMappings();
   const keeper = await launch({
-    name,
+    spec,
     what: "gate",
     wrap: (command) => inHelperScope(name, "gate", respawning(inUserNamespace(command, ids))),
     isThere: () => isRunning(layout.forwarderPid),
@@ -201,7 +205,7 @@ export async function launchPortForwarder(name: string, platform: Platform): Pro
 }
 
 interface Launch {
-  readonly name: string;
+  readonly spec: ClusterSpec;
   /** Its file in `entry/`, and its log. */
   readonly what: "supervisor" | "gate";
   readonly flags?: readonly string[];
@@ -211,15 +215,16 @@ interface Launch {
 
 /** Starts a process that outlives this one. @return what was started: the process itself, or who keeps it running */
 async function launch(
-  { name, what, flags = [], wrap, isThere }: Launch,
+  { spec, what, flags = [], wrap, isThere }: Launch,
   platform: Platform,
 ): Promise<ProcessId | null> {
+  const { name } = spec;
   const directory = dataDirectory(name);
   const own = await keepProgram(name);
   const log = `${directory}/${layout.logs}/${what}.log`;
   using entries = new EntryFiles(own);
   const command = await wrap(denoRun(own, [engineFlags], entries.of(what), directory, ...flags));
-  const child = spawnDetached(command, log);
+  const child = spawnDetached(command, log, { env: await markEnvironment(spec) });
   child.unref();
   const options = { timeoutMs: stretched(supervisorStartMs), intervalMs: 10 };
   const outcome = await poll(
@@ -232,12 +237,17 @@ async function launch(
 }
 
 /**
- * Ends every process of the cluster, also those that a killed supervisor left behind. Idempotent.
+ * Ends every process of the cluster, also those that a killed supervisor left behind, and those whose directory was
+ * deleted or moved. Idempotent.
  * @param containerGraceMs how long programs in containers may take to end in good order
  */
 export async function stopProcesses(name: string, platform: Platform, containerGraceMs = 0): Promise<void> {
   const directory = dataDirectory(name);
-  if (!await Deno.stat(directory).then((info) => info.isDirectory, () => false)) return;
+  const { own, original } = runningClustersOf(name);
+  // The pid files, cgroups and addresses that a copy names are the original's.
+  if (original !== null) return;
+  if (own.length === 0 && !await Deno.stat(directory).then((info) => info.isDirectory, () => false)) return;
+  const movedTo = own.flatMap((each) => currentDirectoryOf(each) ?? []);
   // The status tells sooner than the shutdown whether the supervisor responds at all.
   const answered = await askStatus(name, platform)
     .then((status) => status && ask(name, { op: "shutdown" }, platform))
@@ -250,22 +260,45 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   }
   await endProcesses(await recordedProcesses(directory), stretched(stopGraceMs));
   await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid, layout.userNetworkingPid]);
-  const spec = await readSpec(name).catch(() => null);
+  await endMarkedProcesses(name);
+  const spec = await readSpec(name).catch(() => null) ?? own[0]?.spec ?? null;
   if (spec !== null) {
     await withDeadline("CNI plug-ins", cleanUpMs, disconnectPods(spec, directory, platform)).catch((error) => {
       platform.log.error("CNI plug-ins failed to clean up pod networks", { error: String(error) });
     });
   }
   const isPlain = spec !== null && runtimeOf(spec).images === "built-in";
-  await sweepContainers(name, { graceMs: containerGraceMs, isPlain });
-  if (spec !== null) await cleanUp("cgroups and mounts", removeRuntimeState(spec, platform), platform);
-  await cleanUp("the pod network", (await networkOf(name, platform))?.tearDown(), platform);
+  const startedIn = own.map((each) => each.directory);
+  await sweepContainers(name, { graceMs: containerGraceMs, isPlain }, startedIn);
+  if (spec !== null) {
+    await cleanUp("cgroups and mounts", removeRuntimeState(spec, [...startedIn, ...movedTo], platform), platform);
+  }
+  await cleanUp("the pod network", (await networkOf(spec, platform))?.tearDown(), platform);
+  for (const each of own) {
+    // The components have created parts of their directory again, at the path from which it was moved.
+    // Volumes there may hold what pods have written since.
+    const isDisposable = await holdsOnlyRemains(each.directory) && !exists(`${each.directory}/${layout.volumes}`);
+    if (!wasStartedIn(each, directory) && isDisposable) await removeTree(each.directory, platform);
+  }
   const { state, staleComponents, supervisorPid, forwarderRespawnPid, forwarderPid, userNetworkingPid } = layout;
   for (const entry of [state, staleComponents, supervisorPid, forwarderRespawnPid, forwarderPid, userNetworkingPid]) {
     await Deno.remove(`${directory}/${entry}`).catch(() => {});
   }
   await removeSockets(`${directory}/${layout.run}`);
   await removeProgram(name);
+}
+
+/** Ends the processes that no pid file names. Containers are left to the sweep, which gives them their grace period. */
+async function endMarkedProcesses(name: string): Promise<void> {
+  // A supervisor or a shell may start a process just before it ends itself.
+  for (let round = 0; round < markedRounds; round++) {
+    const { own } = runningClustersOf(name);
+    if (own.length === 0) return;
+    const { marked: containers } = readProcessTable(name, own.map((each) => each.directory));
+    const processes = own.flatMap((each) => each.processes).filter(({ pid }) => !containers.has(pid));
+    if (processes.length === 0) return;
+    await endProcesses(processes, stretched(stopGraceMs));
+  }
 }
 
 /** A step that hangs is reported, and does not keep `stop` and `down` from finishing. */
@@ -289,16 +322,17 @@ async function removeSockets(directory: string): Promise<void> {
 }
 
 /** Null where all is on the loopback or went with the cluster's namespaces, and for a cluster that was not made to its end. */
-async function networkOf(name: string, platform: Platform): Promise<ClusterNetwork | null> {
-  const spec = await readSpec(name).catch(() => null);
+async function networkOf(spec: ClusterSpec | null, platform: Platform): Promise<ClusterNetwork | null> {
   return spec === null || isRootless(spec)
     ? null
-    : await clusterNetworkOf(spec, `${dataDirectory(name)}/${layout.network}`, platform);
+    : await clusterNetworkOf(spec, `${dataDirectory(spec.name)}/${layout.network}`, platform);
 }
 
 /** The routes that keep packets for a stopped cluster's addresses on this machine. Idempotent. */
 export async function removeRoutes(name: string, platform: Platform): Promise<void> {
-  await cleanUp("the route to pods", (await networkOf(name, platform))?.removeUnreachableRoutes(), platform);
+  if (runningClustersOf(name).original !== null) return;
+  const spec = await readSpec(name).catch(() => null);
+  await cleanUp("the route to pods", (await networkOf(spec, platform))?.removeUnreachableRoutes(), platform);
 }
 
 /** Removes everything the cluster has on disk and frees its addresses. Its processes have ended. Idempotent. */

@@ -43,7 +43,7 @@ export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boo
   if (!isWorkerOnly(spec)) await rollAddOns(reshaping);
   if (all && isRootless(spec)) {
     await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid]);
-    await launchPortForwarder(name, platform);
+    await launchPortForwarder(spec, platform);
     tell("gate");
   }
 }

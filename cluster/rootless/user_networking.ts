@@ -23,14 +23,15 @@ const programs: Readonly<Record<string, (pid: number) => string[]>> = {
  * Starts the first stack that is installed and works, for the namespaces of process `pid`. Debian 12's AppArmor
  * profile keeps pasta from joining them, hence the fallback. The stack outlives the caller, and is restarted when it
  * exits.
+ * @param env marks the stack as the cluster's
  */
-export async function startUserNetworking(name: string, pid: number): Promise<void> {
+export async function startUserNetworking(name: string, pid: number, env: Record<string, string>): Promise<void> {
   const [first, ...others] = (await findPrograms()).map((program) => ({
     program,
     args: programs[program]?.(pid) ?? [],
   }));
   if (first === undefined) return;
-  const child = spawnDetached(await inHelperScope(name, "network", respawning(first, ...others)), logOf(name));
+  const child = spawnDetached(await inHelperScope(name, "network", respawning(first, ...others)), logOf(name), { env });
   child.unref();
   await recordProcess(`${dataDirectory(name)}/${layout.userNetworkingPid}`, identify(child.pid));
 }

@@ -58,6 +58,8 @@ export interface ContainerRuntimeConfig extends LocalRuntimeConfig {
   readonly node: string;
   /** Marks every process that is nobody's child, so that a sweep finds all of a cluster's. */
   readonly owner: string;
+  /** Further environment variables of those processes. */
+  readonly marks?: Readonly<Record<string, string>>;
   /** Absolute path of the Deno executable that runs the built-in images. */
   readonly denoPath: string;
   /** What Deno needs to find its cache when it bundles a built-in image. */
@@ -336,7 +338,7 @@ class ContainerDriver implements Driver {
   }
 
   #marks(sandboxId: string): Record<string, string> {
-    return { SAUROPOD_CONTAINER_OF: this.#config.owner, SAUROPOD_SANDBOX_ID: sandboxId };
+    return { ...this.#config.marks, SAUROPOD_CONTAINER_OF: this.#config.owner, SAUROPOD_SANDBOX_ID: sandboxId };
   }
 
   /** @param ended null: an earlier kubelet started it */

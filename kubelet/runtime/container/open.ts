@@ -5,7 +5,8 @@ import { type ContainerRuntimeConfig, createContainerRuntime } from "./driver.ts
 
 /** What the workers of a machine have in common, and share with others. */
 export interface ContainerParts
-  extends Pick<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "denoEnv" | "ids" | "servedPorts"> {
+  extends
+    Pick<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "denoEnv" | "ids" | "servedPorts" | "marks"> {
   /** Where the node's pods live. It is there before the kubelet starts. */
   readonly network: PodNetwork;
   readonly images: ImageStore;
@@ -17,13 +18,14 @@ type Deps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" 
 /** The container runtime with all that it stands on, as this machine has it. */
 export async function openContainerRuntime(
   config: Omit<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "ids" | "denoEnv">,
-  { cluster, processor, programs = [], ids = "machine", denoEnv = {}, servedPorts, ...parts }: ContainerParts,
+  { cluster, processor, programs = [], ids = "machine", denoEnv = {}, servedPorts, marks = {}, ...parts }:
+    ContainerParts,
   deps: Deps,
 ): Promise<LocalRuntime> {
   const launcher = createLauncher(deps, { directory: `${config.dataDirectory}/launcher`, processor });
   const cgroups = await openCgroups({ ...deps, signal: (pids, signal) => launcher.signal(pids, signal) });
   for (const note of cgroups.notes) deps.log.warn(note);
-  return createContainerRuntime({ ...config, cluster, processor, programs, ids, denoEnv, servedPorts }, {
+  return createContainerRuntime({ ...config, cluster, processor, programs, ids, denoEnv, servedPorts, marks }, {
     ...deps,
     ...parts,
     launcher,

@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { processesUnder, run, succeeded, TestHome } from "./harness.ts";
+
+const small = ["--all-in-one", "--workers", "1", "--runtime", "hollow", "--addons", "none"];
+
+Deno.test("cluster: down ends a cluster whose home was deleted, and spares its namesake in another home", async () => {
+  await using test = await TestHome.make();
+  await using other = await TestHome.make();
+  await Promise.all([test.clusterOk("up", ...small), other.clusterOk("up", ...small)]);
+  await Deno.remove(`${test.home}/clusters`, { recursive: true });
+
+  for (const verb of [["status"], ["doctor"], ["up", ...small]]) {
+    const { code, stdout, stderr } = await test.cluster(verb);
+    assert.equal(code, 3, verb.join(" "));
+    assert.match(stdout + stderr, /still runs, but its directory .* was deleted[^]*cluster down --name default/);
+  }
+  assert.match(await test.clusterOk("down", "--all"), /removed default/);
+  assert.deepEqual(await processesUnder(test.home), []);
+  assert.doesNotMatch(await Deno.readTextFile(test.kubeconfig), /sauropod-default/);
+  await other.clusterOk("status");
+});
+
+Deno.test("cluster: a copy of a home does not touch the original, and a moved one is resumed by start", async () => {
+  await using test = await TestHome.make();
+  const [home = "", copy = "", moved = ""] = ["clusters", "copy", "moved"].map((name) => `${test.home}/${name}`);
+  const inHome = (path: string, ...args: string[]) => test.cluster(args, { env: { SAUROPOD_HOME: path } });
+  await test.clusterOk("up", ...small);
+  await test.ok("create", "configmap", "kept");
+
+  succeeded(await run("cp", ["-a", home, copy]));
+  assert.match((await inHome(copy, "start")).stderr, /is a copy of/);
+  succeeded(await inHome(copy, "down"));
+  await test.clusterOk("status");
+  await test.ok("get", "configmap", "kept");
+
+  await Deno.rename(home, moved);
+  assert.match((await test.cluster(["status"])).stderr, /was moved from[^]*SAUROPOD_HOME=\S*moved'? .* start/);
+  assert.equal((await inHome(moved, "status")).code, 3);
+  succeeded(await inHome(moved, "start"));
+  succeeded(await inHome(moved, "status"));
+  await test.ok("get", "configmap", "kept");
+
+  // In the home that it has left, `down` ends the processes and keeps the data.
+  await Deno.rename(moved, copy + "2");
+  assert.match(succeeded(await inHome(moved, "down")), /moved to \S*copy2\/default, and stays there/);
+  assert.deepEqual(await processesUnder(test.home), []);
+  await Deno.stat(`${copy}2/default/cluster.json`);
+});
