@@ -86,8 +86,10 @@ Deno.test({
 });
 
 const writer = `
-{ apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: data },
-  spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } } }
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: data }
+spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }
 ---
 apiVersion: v1
 kind: Pod
