@@ -11,7 +11,7 @@ import type {
   Taint,
   Toleration,
 } from "./gen/types.ts";
-import { parseTime } from "./time.ts";
+import { isFromTheFuture, parseTime } from "./time.ts";
 import { addQuantities, compareQuantities, parseQuantity, type Quantity } from "./quantity.ts";
 
 type ResourceMap = Map<string, Quantity>;
@@ -114,7 +114,8 @@ export function isPodAvailable(pod: Pod, minReadySeconds: number, nowMs: number)
   if (ready?.status !== "True") return false;
   if (minReadySeconds === 0) return true;
   const since = ready.lastTransitionTime === undefined ? undefined : parseTime(ready.lastTransitionTime);
-  return since !== undefined && since + minReadySeconds * 1000 <= nowMs;
+  // A pod that was ready before the clock was set back must not become unavailable.
+  return since !== undefined && (since + minReadySeconds * 1000 <= nowMs || isFromTheFuture(since, nowMs));
 }
 
 /** Succeeded or Failed: none of its containers will run again. */

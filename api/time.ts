@@ -75,3 +75,14 @@ export function parseTimeExact(text: string): ParsedTime | undefined {
 export function parseTime(text: string): number | undefined {
   return parseTimeExact(text)?.unixMs;
 }
+
+/** Converts a stored timestamp to the clock as it is set now, so that an age does not include a step of the clock. */
+export type Rebase = (timeMs: number) => number;
+
+/** The {@linkcode Rebase} of a clock that has never stepped. */
+export const unstepped: Rebase = (timeMs) => timeMs;
+
+/** Whether a timestamp of a past event lies further ahead than machines' clocks differ, which means that a clock was set back. */
+export function isFromTheFuture(timeMs: number, nowMs: number): boolean {
+  return timeMs > nowMs + 30_000;
+}

@@ -19,7 +19,7 @@ import {
   reportRound,
   withoutScale,
 } from "./core/autoscaler.ts";
-import type { ScalingHistory } from "./core/autoscaler_behavior.ts";
+import { type ScalingHistory, shifted } from "./core/autoscaler_behavior.ts";
 import type { Problem } from "./core/autoscaler_replicas.ts";
 import { index, type Informers } from "./informers.ts";
 import { groupOf, isOf, readJson } from "./look_up.ts";
@@ -35,7 +35,7 @@ interface Target {
 /** Sizes what HorizontalPodAutoscalers point at, by its `/scale`. @param periodMs between two rounds of one autoscaler */
 export function autoscalerController(informers: Informers, client: RestClient, periodMs: number): Controller {
   const { horizontalPodAutoscalers: autoscalers, pods } = informers;
-  /** Both by the autoscaler's key. */
+  /** Both by the autoscaler's key. The histories' times leave out the clock's steps. */
   const histories = new Map<string, ScalingHistory>();
   const selectors = new Map<string, Selector>();
 
@@ -113,14 +113,15 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     const { selector = "", replicas: presentReplicas = 0 } = target.scale.status ?? {};
     const replicas = target.scale.spec?.replicas ?? 0;
     const measured = await measure(key, spec.metrics ?? [], { namespace, selector, resourceOf });
+    const steady = histories.get(key);
     let round = planRound(
-      { spec, namespace, replicas, presentReplicas, measured, history: histories.get(key) },
+      { spec, namespace, replicas, presentReplicas, measured, history: steady && shifted(steady, context.steppedMs) },
       context.now,
     );
     if (round.rescale !== undefined && !context.signal.aborted) {
       round = afterRescale(round, await rescale(target, round.rescale.to), context.now);
     }
-    histories.set(key, round.history);
+    histories.set(key, shifted(round.history, -context.steppedMs));
     return round;
   }
 

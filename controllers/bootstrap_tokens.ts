@@ -19,7 +19,7 @@ export function tokenCleaner({ secrets }: Informers): Controller {
     name: "token-cleaner",
     queueName: "token_cleaner",
     concerns: isTokenSecret,
-    reconcile: (secret, context) => context.execute(reconcileToken(secret, context.now)),
+    reconcile: (secret, context) => context.execute(reconcileToken(secret, context.now, context.rebase)),
   });
 }
 

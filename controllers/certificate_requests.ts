@@ -54,6 +54,8 @@ export function certificateRequestController(
       usages: request.spec.usages ?? [],
       serial: random.bytes(16),
       ...validity(now, request.spec.expirationSeconds),
+      // A node whose certificate is not valid yet cannot ask for another one.
+      ...request.spec.signerName.includes("kubelet") && { notBefore: now - limits.clockSetBackMs },
     });
     return patch(request, "status", { certificate: encodeBase64(utf8(certificate)) });
   }
@@ -77,7 +79,7 @@ export function certificateRequestController(
       if (action !== null) return await context.execute({ actions: [action] });
       const { certificate = "" } = request.status ?? {};
       const notAfter = certificate === "" ? null : await certificates.notAfter(text(certificate));
-      const { over, requeueAfterMs = 0 } = lifetime(request, notAfter, context.now);
+      const { over, requeueAfterMs = 0 } = lifetime(request, notAfter, context.now, context.rebase);
       await context.execute(
         over
           ? { actions: [{ kind: "delete", info: certificateSigningRequests, objects: [request] }] }

@@ -46,6 +46,7 @@ export function deploymentController(informers: Informers): Controller {
           return replicaSets.get(`${namespace}/${replicaSetName(deployment)}`);
         },
         createFailure: createFailures.get(key) ?? null,
+        rebase: context.rebase,
       }, context.now);
       try {
         await context.execute(decision);

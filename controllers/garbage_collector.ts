@@ -42,10 +42,10 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
   }
 
   /** Whether some informer may not show a dependent yet that was made before `owner` was deleted. */
-  async function lagsBehind({ metadata }: Readonly<KubeObject>, now: number): Promise<boolean> {
+  async function lagsBehind({ metadata }: Readonly<KubeObject>, { now, rebase }: ReconcileContext): Promise<boolean> {
     if (metadata?.deletionTimestamp === undefined) return true;
     // A custom kind may be out of order for good, by its conversion webhook.
-    const patient = now - (parseTime(metadata?.deletionTimestamp ?? "") ?? now) < limits.unlistedKindMs;
+    const patient = now - rebase(parseTime(metadata?.deletionTimestamp ?? "") ?? now) < limits.unlistedKindMs;
     const asked = informers.all.filter(({ info, informer }) =>
       informer.hasSynced && (patient || preferred.includes(info)) &&
       (info.namespaced || metadata?.namespace === undefined)
@@ -195,7 +195,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
       const watched = informers.all.find(({ info }) => info.type === key.slice(0, space));
       const object = watched?.informer.get(key.slice(space + 1));
       if (watched === undefined || object === undefined || !concerns(object)) return;
-      if (holdsDependents(object) && (mayHide(context.now) || await lagsBehind(object, context.now))) {
+      if (holdsDependents(object) && (mayHide(context.now - context.steppedMs) || await lagsBehind(object, context))) {
         await context.execute({ actions: [], requeueAfterMs: limits.ownWritePollMs });
         return;
       }
@@ -209,7 +209,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
       );
       for (const { reference, state } of owners) {
         // Taken for one without dependents, it would go at once, and its waiting owner before them.
-        if (state === "waiting" && await lagsBehind(cachedOwner(object, reference), context.now)) {
+        if (state === "waiting" && await lagsBehind(cachedOwner(object, reference), context)) {
           return await context.execute({ actions: [], requeueAfterMs: limits.ownWritePollMs });
         }
       }

@@ -66,6 +66,7 @@ export function jobController(informers: Informers): Controller {
         backoff: backoffs.get(key) ?? noFailures,
         burst: limits.burstReplicas,
         uncountedMax: limits.uncountedPods,
+        rebase: context.rebase,
       }, context.now);
       let isStored = true;
       try {

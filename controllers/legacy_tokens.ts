@@ -47,8 +47,10 @@ export function legacyTokenCleaner(
     async sync(key, context) {
       const secret = secrets.get(key);
       if (secret === undefined || !concerns(secret)) return;
-      if (plan(secret, context.now).length > 0) await catchUp(client, [pods, serviceAccounts]);
-      await context.execute(decide(plan(secret, context.now), limits.requestLookMs));
+      // A step forward must not age a token.
+      const now = context.now - Math.max(0, context.steppedMs);
+      if (plan(secret, now).length > 0) await catchUp(client, [pods, serviceAccounts]);
+      await context.execute(decide(plan(secret, now), limits.requestLookMs));
     },
   };
 }

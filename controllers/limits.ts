@@ -73,6 +73,8 @@ export const certificateTtlMs = 365 * 86_400_000;
 export const certificateTtlMinMs = 600_000;
 /** How far back they are dated, and below which life that is added at the end. */
 export const certificateBackdateMs = 300_000;
+/** Kubelets' certificates and the pods' CA are dated back further: they stay valid when the clock is set back by this much. */
+export const clockSetBackMs = 366 * 86_400_000;
 export const certificateShortMs = 8 * 3_600_000;
 /** How long a certificate request is kept that nobody judges, and one that is judged (upstream's). */
 export const pendingRequestMs = 24 * 3_600_000;

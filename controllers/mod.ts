@@ -44,6 +44,7 @@ import {
   volumeController,
   volumeProtection,
 } from "./volumes.ts";
+import { ClockSteps } from "../platform/clock_steps.ts";
 
 export { createLocalVolumes, type LocalVolumes } from "./local_volumes.ts";
 export { connectLocalVolumes, serveLocalVolumes } from "./remote_volumes.ts";
@@ -118,7 +119,10 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   function recorderOf(component: string): EventRecorder {
     return recorders.getOrInsertComputed(component, () => createEventRecorder({ component }, recorderDeps));
   }
-  const runnerDeps = { client, informers, clock, timers, log, metrics, recorderOf };
+  // A standby watches the clock too, because it will judge timestamps from before it leads.
+  const steps = new ClockSteps(clock);
+  const stepWatch = steps.watch(timers);
+  const runnerDeps = { steps, client, informers, clock, timers, log, metrics, recorderOf };
   const runners = Object.entries(controllersBySource(config, { ...deps, informers, storage }))
     .flatMap(([source, controllers]) =>
       controllers.flatMap((each) =>
@@ -161,6 +165,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
 
   let stopped: Promise<void> | null = null;
   async function stop(): Promise<void> {
+    stepWatch.cancel();
     await election.stop();
     informers.stop();
     storage.drivers.close();

@@ -46,7 +46,7 @@ async function authorityOf(client: RestClient, certificates: Certificates, now: 
     return { cert: atob(found.data?.["tls.crt"] ?? ""), key: atob(found.data?.["tls.key"] ?? "") };
   }
   const made = await certificates.makeAuthority(identitySigner, {
-    notBefore: now - limits.certificateBackdateMs,
+    notBefore: now - limits.clockSetBackMs,
     notAfter: now + limits.podAuthorityMs,
   });
   await client.create<Secret>(secrets, {

@@ -75,7 +75,13 @@ export function resourceClaimController(
         else users.set(uid, pod);
       }
       await context.execute(
-        evictForTaints(claim, [...users.values()], (pool) => resourceSlices.byIndex(index.pool, pool), context.now),
+        evictForTaints(
+          claim,
+          [...users.values()],
+          (pool) => resourceSlices.byIndex(index.pool, pool),
+          context.now,
+          context.rebase,
+        ),
       );
       await context.execute(decide(releaseClaim(claim, ended)));
     },

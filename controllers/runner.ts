@@ -1,4 +1,5 @@
 import type { KubeObject } from "../api/meta.ts";
+import type { ClockSteps } from "../platform/clock_steps.ts";
 import type { Platform } from "../platform/mod.ts";
 import {
   createWorkQueue,
@@ -18,6 +19,7 @@ import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { catchUp } from "./look_up.ts";
 import { OwnWrites } from "./own_writes.ts";
+import { type Rebase } from "../api/time.ts";
 
 /** Asks for `key` to be reconciled, now or later. */
 export type Enqueue = (key: string, afterMs?: number) => void;
@@ -28,6 +30,10 @@ export interface ReconcileContext {
   readonly signal: AbortSignal;
   /** Milliseconds since the epoch, for timestamps. */
   readonly now: number;
+  /** The sum of the clock's steps since the process started. `now - steppedMs` never steps, and so measures durations. */
+  readonly steppedMs: number;
+  /** Must be applied to a stored timestamp from which a deadline is counted. */
+  readonly rebase: Rebase;
   /**
    * Executes the decision's actions and schedules its requeue. If it rejects with `ActionError`, the key is retried
    * with back-off.
@@ -56,6 +62,7 @@ export interface Controller {
 
 export interface ControllerDeps extends Pick<Platform, "clock" | "timers" | "log" | "metrics"> {
   readonly client: RestClient;
+  readonly steps: ClockSteps;
   readonly informers: Pick<Informers, "all">;
   readonly recorder: EventRecorder;
   /** For Events that name a source of their own. */
@@ -86,12 +93,17 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
         if (queue === own) queue = null;
       }, { once: true });
       if (leadership.aborted) return;
-      try {
-        for (const key of controller.keys()) own.add(key);
-      } catch (error) {
-        // The other controllers go on, and so does this one with the keys that change.
-        log.error("cannot list the keys", { error: stackOf(error) });
+      function enqueueAll(): void {
+        try {
+          for (const key of controller.keys()) own.add(key);
+        } catch (error) {
+          // The other controllers go on, and so does this one with the keys that change.
+          log.error("cannot list the keys", { error: stackOf(error) });
+        }
       }
+      enqueueAll();
+      // Requeues were computed from the clock's former setting.
+      deps.steps.subscribe(enqueueAll, leadership);
       const { serial = false, workers = limits.workersPerController } = controller;
       await runWorkers(own, serial ? 1 : workers, async (key) => {
         if (leadership.aborted) return;
@@ -113,7 +125,9 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
         const object = controller.objects?.get(key);
         await controller.sync(key, {
           signal: leadership,
+          steppedMs: deps.steps.totalMs(),
           now: deps.clock.now(),
+          rebase: (timeMs) => deps.steps.rebase(key, timeMs),
           async execute(decision) {
             const { requeueAfterMs } = decision;
             if (requeueAfterMs !== undefined) own.addAfter(key, wakeDelay(requeueAfterMs));

@@ -6,6 +6,6 @@ import type { Controller } from "./runner.ts";
 export function ttlAfterFinishedController({ jobs }: Informers): Controller {
   return controllerFor(jobs, {
     name: "ttl-after-finished",
-    reconcile: (job, context) => context.execute(expireJob(job, context.now)),
+    reconcile: (job, context) => context.execute(expireJob(job, context.now, context.rebase)),
   });
 }

@@ -29,6 +29,7 @@ import { createNodeRoot } from "./volumes/node_root.ts";
 import { PodCertificates } from "./volumes/pod_certificates.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
 import { createVolumes } from "./volumes/volumes.ts";
+import { CredentialClock } from "./volumes/credential_clock.ts";
 
 /** Milliseconds. What is absent is upstream's. */
 export interface KubeletTimers {
@@ -227,8 +228,10 @@ class Kubelet {
     if (this.#stopped) return;
     await agent.removeLeftovers();
     if (!runtime.reachable) return;
+    // Only a cluster of several machines has a machine handler, and more than one clock.
+    const credentialClock = new CredentialClock(clock, this.#deps.machineHandler === undefined ? null : client);
     this.#every(timingsOf(this.#config.timers).configRetryMs, async () => {
-      agent.refreshVolumes();
+      agent.refreshVolumes(credentialClock.hasStepped());
       await csi?.volumes.maintain((uid) => agent.hasPod(uid), agent.node.status?.volumesInUse ?? []);
     });
   }

@@ -132,3 +132,6 @@ export const pluginPollMs = 1_000;
 export const responsePausesMs = [50, 100, 200, 400, 800, 1_600] as const;
 /** A certificate that is not renewed this long after its signer wanted gets an event. */
 export const certificateOverdueMs = 600_000;
+/** How often a kubelet on another machine reads the API server's clock, and the least change that counts as a step. */
+export const serverClockCheckMs = 15_000;
+export const serverClockStepMs = 20_000;

@@ -30,6 +30,7 @@ import { removePod } from "./remove_pod.ts";
 import { StaticPods } from "./static_pods/static_pods.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
 import type { Volumes } from "./volumes/types.ts";
+import { ClockSteps } from "../platform/clock_steps.ts";
 
 export type PodObject = Pod & KubeObject;
 
@@ -95,6 +96,7 @@ export class NodeAgent {
       random,
       log,
     }, config.eventSeries);
+    const steps = new ClockSteps(clock);
     this.#context = {
       nodeName: node.name,
       hostIP: node.address,
@@ -112,6 +114,7 @@ export class NodeAgent {
       ...(config.podPidsLimit === undefined ? {} : { podPidsLimit: config.podPidsLimit }),
       client,
       events: this.#events,
+      steps,
       clock,
       timers,
       random,
@@ -119,7 +122,7 @@ export class NodeAgent {
       metrics: deps.metrics,
       timings: config.timings,
       starts: new Semaphore(limits.maxStartsAtOnce),
-      prober: { clock, timers, log, handlers, semaphore: new Semaphore(limits.maxProbesAtOnce) },
+      prober: { steps, clock, timers, log, handlers, semaphore: new Semaphore(limits.maxProbesAtOnce) },
       services: deps.services,
       refuseResize: (pod) => {
         const others = this.#admitted().filter((each) => each.metadata?.uid !== pod.metadata?.uid);
@@ -127,7 +130,14 @@ export class NodeAgent {
       },
     };
     runtime.onChange = (podUid) => this.#workers.get(podUid)?.poke();
-    this.#statusManager = new NodeStatusManager(node, config.statusManager, { client, clock, timers, random, log });
+    this.#statusManager = new NodeStatusManager(node, config.statusManager, {
+      steps,
+      client,
+      clock,
+      timers,
+      random,
+      log,
+    });
     this.registered = this.#statusManager.registered;
     this.#static = new StaticPods({
       client,
@@ -239,8 +249,9 @@ export class NodeAgent {
   }
 
   /** Begins to bring volumes up to date, for each pod apart: one driver that hangs must not let others' tokens expire. */
-  refreshVolumes(): void {
+  refreshVolumes(hasClockStepped: boolean): void {
     const { volumes, nodeName, hostIP, allocatable, log } = this.#context;
+    if (hasClockStepped) volumes.expireCredentials();
     for (const { pod, uid, apiUid } of this.#readable()) {
       const ends = apiUid === null || isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined;
       if (ends || this.#refreshing.has(uid) || !volumes.isStale(pod)) continue;

@@ -10,9 +10,11 @@ import type { PodFiles } from "./pod_files.ts";
 import type { ProberDeps } from "./prober.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
 import type { Volumes } from "./volumes/types.ts";
+import type { ClockSteps } from "../platform/clock_steps.ts";
 
 /** What all pods of one node share. */
 export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
+  readonly steps: ClockSteps;
   readonly nodeName: string;
   readonly hostIP: string;
   readonly clusterDomain: string;

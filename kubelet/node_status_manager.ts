@@ -16,6 +16,7 @@ import {
 } from "./core/node.ts";
 import { retry } from "./retry.ts";
 import * as limits from "./limits.ts";
+import type { ClockSteps } from "../platform/clock_steps.ts";
 
 type NodeObject = Node & KubeObject;
 type LeaseObject = Lease & KubeObject;
@@ -23,6 +24,8 @@ type LeaseObject = Lease & KubeObject;
 const leaseNamespace = "kube-node-lease";
 
 export interface NodeStatusDeps extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
+  /** Each heartbeat checks it, so that the time of a step is known without a timer of its own. */
+  readonly steps?: ClockSteps;
   readonly client: RestClient;
 }
 
@@ -152,6 +155,7 @@ export class NodeStatusManager {
     if (this.#abort.signal.aborted) return;
     const { heartbeatMs, alignsHeartbeats = false } = this.#periods;
     let retryMs: number | undefined;
+    this.#deps.steps?.totalMs();
     try {
       await this.#renew();
       if (clock.monotonic() - this.#reportedAtMs >= limits.nodeStatusReportMs) void this.#report();

@@ -17,6 +17,7 @@ import {
   type PodFailure,
   type PodMemory,
   type ResizedContainer,
+  shiftPodMemory,
   type StepInput,
 } from "./core/types.ts";
 import { runHook } from "./handlers.ts";
@@ -46,6 +47,8 @@ export class PodWorker {
   readonly #node: NodeContext;
   readonly #onDone: (uid: string) => void;
   readonly #memory: PodMemory;
+  /** The sum of the clock's steps that the memory's times include. */
+  #steppedMs: number;
   readonly #prober: Prober;
   /** The newest version of the pod, from the informer or from the response to our own write. */
   #pod: Readonly<PodObject>;
@@ -77,6 +80,7 @@ export class PodWorker {
     this.#onDone = onDone;
     this.uid = pod.metadata?.uid ?? "";
     this.#apiUid = isStaticPod(pod) ? null : this.uid;
+    this.#steppedMs = node.steps.totalMs();
     this.#memory = createPodMemory(node.clock.now());
     this.#terminationMessages = new TerminationMessages(node);
     this.#status = new StatusWriter(node, this);
@@ -194,7 +198,10 @@ export class PodWorker {
   }
 
   #input(): StepInput {
-    const { runtime, hostIP, timings, clock } = this.#node;
+    const { runtime, hostIP, timings, clock, steps } = this.#node;
+    const steppedMs = steps.totalMs();
+    if (steppedMs !== this.#steppedMs) shiftPodMemory(this.#memory, steppedMs - this.#steppedMs);
+    this.#steppedMs = steppedMs;
     return {
       pod: this.#pod,
       gone: this.#gone,
@@ -204,6 +211,7 @@ export class PodWorker {
       timings,
       refuseResize: () => this.#node.refuseResize(this.#pod),
       now: clock.now(),
+      rebase: (timeMs) => steps.rebase(this.uid, timeMs),
     };
   }
 

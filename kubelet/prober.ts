@@ -7,8 +7,10 @@ import { createProbe, isWorthAnEvent, mayRun, type ProbeKind, type ProbeState, r
 import { simulatedReadyAfterMs, unlessInvalid } from "./core/simulation.ts";
 import type { ObservedContainer, ProbeResults } from "./core/types.ts";
 import { type HandlerDeps, type HandlerTarget, type Outcome, runProbe } from "./handlers.ts";
+import type { ClockSteps } from "../platform/clock_steps.ts";
 
 export interface ProberDeps extends Pick<Platform, "clock" | "timers" | "log"> {
+  readonly steps: Pick<ClockSteps, "rebase">;
   /** Null when pods cannot be reached: then no probe is sent, and all count as successful. */
   readonly handlers: HandlerDeps | null;
   /** At most `limits.maxProbesAtOnce` of one kubelet run together. */
@@ -66,7 +68,7 @@ export class Prober {
       if (spec === undefined) continue;
       const probes: ProbeState[] = [];
       const add = (kind: ProbeKind, probe: Probe | undefined) => {
-        if (probe !== undefined) probes.push(createProbe(kind, probe, container.startedAtMs));
+        if (probe !== undefined) probes.push(createProbe(kind, probe, this.#startedAt(container)));
       };
       add("startup", spec.startupProbe);
       add("liveness", spec.livenessProbe);
@@ -80,12 +82,18 @@ export class Prober {
   #simulate(pod: Readonly<Pod>, containers: readonly ObservedContainer[]): void {
     const { clock, timers } = this.#deps;
     const afterMs = unlessInvalid(() => simulatedReadyAfterMs(pod), Infinity);
-    const leftMs = ({ startedAtMs }: ObservedContainer) => startedAtMs + afterMs - clock.now();
+    const leftMs = (container: ObservedContainer) => this.#startedAt(container) + afterMs - clock.monotonic();
     const unready = afterMs === 0 ? [] : containers.filter((each) => each.state === "running" && leftMs(each) > 0);
     this.#unready = unready.map(({ id }) => id);
     this.#readyTimer?.cancel();
     const nextMs = Math.min(...unready.map(leftMs));
     if (nextMs !== Infinity && !this.#stopped) this.#readyTimer = timers.schedule(nextMs, this.#onChange);
+  }
+
+  /** When the container started, on the monotonic clock, which all times of probes use. */
+  #startedAt({ id, startedAtMs }: ObservedContainer): number {
+    const { clock, steps } = this.#deps;
+    return steps.rebase(id, startedAtMs) - clock.now() + clock.monotonic();
   }
 
   results(): ProbeResults {
@@ -114,7 +122,7 @@ export class Prober {
   #arm(probed: Probed, probe: ProbeState): void {
     if (this.#stopped || probe.done || this.#probed.get(probed.container.id) !== probed) return;
     const { clock, timers } = this.#deps;
-    const timer = timers.schedule(Math.max(0, probe.nextAtMs - clock.now()), () => {
+    const timer = timers.schedule(Math.max(0, probe.nextAtMs - clock.monotonic()), () => {
       probed.timers.delete(timer);
       void this.#try(probed, probe);
     });
@@ -127,7 +135,7 @@ export class Prober {
     if (!mayRun(probe, startup?.result ?? true)) {
       if (probe.kind === "readiness") return void (probed.held = probe);
       // Waits for the startup probe: look again when that may have changed.
-      probe.nextAtMs = clock.now() + Math.min(probe.periodMs, startup?.periodMs ?? probe.periodMs);
+      probe.nextAtMs = clock.monotonic() + Math.min(probe.periodMs, startup?.periodMs ?? probe.periodMs);
       return this.#arm(probed, probe);
     }
     const outcome = await semaphore.run(() => this.#execute(probed, probe));
@@ -135,7 +143,7 @@ export class Prober {
     if (!outcome.ok && isWorthAnEvent(probe, this.#isQuiet)) {
       this.#onFailure(probed.spec.name, probe.kind, outcome.output);
     }
-    const changed = recordProbe(probe, outcome.ok, clock.now());
+    const changed = recordProbe(probe, outcome.ok, clock.monotonic());
     this.#arm(probed, probe);
     if (probe === startup && probe.result && probed.held !== undefined) this.#arm(probed, probed.held);
     if (changed) this.#onChange();

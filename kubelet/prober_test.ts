@@ -5,6 +5,7 @@ import { VirtualTime } from "../platform/testing.ts";
 import type { ObservedContainer } from "./core/types.ts";
 import type { HandlerDeps } from "./handlers.ts";
 import { Prober, type ProberDeps } from "./prober.ts";
+import { ClockSteps } from "../platform/clock_steps.ts";
 
 /** For a container that listens after 500 ms. @returns when its readiness was probed in the first 15 s */
 async function readinessProbeTimes(initialDelaySeconds: number): Promise<number[]> {
@@ -18,7 +19,13 @@ async function readinessProbeTimes(initialDelaySeconds: number): Promise<number[
   }
   // A TCP probe uses no other handler.
   const handlers = { timers: time, streams: { dial } } as unknown as HandlerDeps;
-  const deps = { clock: time, timers: time, handlers, semaphore: new Semaphore(4) } as unknown as ProberDeps;
+  const deps = {
+    steps: new ClockSteps(time),
+    clock: time,
+    timers: time,
+    handlers,
+    semaphore: new Semaphore(4),
+  } as unknown as ProberDeps;
   const startupProbe = { tcpSocket: { port: 1 }, periodSeconds: 1 };
   const readinessProbe = { tcpSocket: { port: 2 }, periodSeconds: 10, initialDelaySeconds };
   const pod: Pod = { spec: { containers: [{ name: "main", startupProbe, readinessProbe }] } };

@@ -21,7 +21,7 @@ interface Lookup {
  * is bound to, still exist is checked each time, so that deleting them ends the token.
  */
 export function serviceAccountTokens(lookup: Lookup): TokenAuthenticator {
-  const known = new Map<string, { at: number; claims: TokenClaims | null }>();
+  const known = new Map<string, { at: number; wallAt: number; claims: TokenClaims | null }>();
   return async (token, audiences) => {
     const now = lookup.clock.monotonic();
     // Asking for other audiences is TokenReview's, and rare: JSON tells every list apart from every token.
@@ -29,8 +29,10 @@ export function serviceAccountTokens(lookup: Lookup): TokenAuthenticator {
       ? token
       : JSON.stringify([token, ...audiences]);
     let entry = known.get(key);
-    if (entry === undefined || now - entry.at > limits.tokenCacheMs) {
-      entry = { at: now, claims: await lookup.tokens.verify(token, lookup.clock.now(), [...audiences]) };
+    // The wall clock counts too, because a step of it changes which tokens are valid.
+    const wallAt = lookup.clock.now();
+    if (entry === undefined || Math.max(now - entry.at, Math.abs(wallAt - entry.wallAt)) > limits.tokenCacheMs) {
+      entry = { at: now, wallAt, claims: await lookup.tokens.verify(token, wallAt, [...audiences]) };
       // Oldest first: a Map remembers the order of insertion.
       known.delete(key);
       known.set(key, entry);

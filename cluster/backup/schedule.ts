@@ -1,7 +1,8 @@
-/** Backups that the supervisor saves by itself. Their file names are the only state, so a restart loses nothing. */
+/** Backups that the supervisor saves by itself. Their directory is the only state, so a restart loses nothing. */
+import { basename } from "node:path";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { homeDirectory } from "../home.ts";
+import { homeDirectory, readTextIfPresent, writeTextAtomic } from "../home.ts";
 import { entriesOf } from "../host/files.ts";
 import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
 import { denoRun, ownProgram } from "../program.ts";
@@ -36,9 +37,16 @@ async function ownFiles(spec: Identity): Promise<string[]> {
   return paths.filter((path) => path.startsWith(prefixOf(spec))).sort();
 }
 
+/** Exists only while the names do not sort in the order of saving, because the clock was set back. One name a line. */
+function orderPath(spec: Identity): string {
+  return `${backupDirectory(spec)}/.${spec.clusterId.slice(0, 8)}.order`;
+}
+
 /** The oldest first. A file that was renamed is not among them. */
 export async function scheduledBackups(spec: Identity): Promise<ScheduledBackup[]> {
-  return (await ownFiles(spec)).flatMap((path) => {
+  const order = (await readTextIfPresent(orderPath(spec)))?.split("\n") ?? [];
+  const rank = (path: string) => order.includes(basename(path)) ? order.indexOf(basename(path)) : order.length;
+  return (await ownFiles(spec)).toSorted((a, b) => rank(a) - rank(b)).flatMap((path) => {
     const savedAtMs = Date.parse(path.slice(prefixOf(spec).length, -".backup".length).replaceAll(".", ":"));
     return Number.isFinite(savedAtMs) && path === scheduledPath(spec, savedAtMs) ? [{ path, savedAtMs }] : [];
   });
@@ -54,6 +62,9 @@ export async function prune(spec: Identity, newest: string, keep: number): Promi
   const others = (await scheduledBackups(spec)).map(({ path }) => path).filter((path) => path !== newest);
   const surplus = others.slice(0, Math.max(0, others.length - (keep - 1)));
   for (const path of surplus) await Deno.remove(path);
+  const order = [...others.slice(surplus.length), newest].map((path) => basename(path));
+  if (order.join() === order.toSorted().join()) await Deno.remove(orderPath(spec)).catch(() => {});
+  else await writeTextAtomic(orderPath(spec), order.join("\n"));
 }
 
 /** A killed save has left its draft under a name that never comes again. */

@@ -25,7 +25,11 @@ Deno.test("prune() removes only this cluster's oldest scheduled backups, and nev
     for (const path of [...[1, 2, 3, 4].map(at), ...foreign, draft]) await Deno.writeTextFile(path, "");
     await prune(spec, at(1), 3); // as after a clock was set back
     await removeDrafts(spec);
-    assert.deepEqual((await scheduledBackups(spec)).map(({ path }) => path), [at(1), at(3), at(4)]);
+    assert.deepEqual((await scheduledBackups(spec)).map(({ path }) => path), [at(3), at(4), at(1)]);
+    // The order of saving decides, so backups from before the step do not outlive those from after it.
+    await Deno.writeTextFile(at(2), "");
+    await prune(spec, at(2), 3);
+    assert.deepEqual((await scheduledBackups(spec)).map(({ path }) => path), [at(4), at(1), at(2)]);
     for (const path of foreign) await Deno.stat(path);
     await assert.rejects(Deno.stat(draft), Deno.errors.NotFound);
   } finally {

@@ -35,6 +35,7 @@ export async function renewByRequest(
 
 function isDue(cert: string, now: number): boolean {
   const { validFromDate, validToDate } = new X509Certificate(cert);
-  const lifeMs = validToDate.getTime() - validFromDate.getTime();
+  // The time by which a certificate is dated back is no part of its life.
+  const lifeMs = Math.min(validToDate.getTime() - validFromDate.getTime(), limits.leafDays * 86_400_000);
   return now >= validToDate.getTime() - lifeMs * limits.renewalPart;
 }

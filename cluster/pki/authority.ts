@@ -22,8 +22,8 @@ export interface LeafRequest extends Omit<CertificateDefinition, "file" | "autho
 
 export const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const dayMs = 86_400_000;
-/** Machines on one network disagree by seconds; a certificate must not be "not yet valid" on the slower one. */
-const backdateMs = 300_000;
+/** Certificates, also those in kubeconfigs and on other machines, stay valid when a clock is set back by up to a year. */
+const backdateMs = 366 * dayMs;
 
 export async function newKey(): Promise<{ pair: CryptoKeyPair; pem: string }> {
   const pair = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]) as CryptoKeyPair;

@@ -5,7 +5,9 @@ import { exists } from "../host/files.ts";
 import * as limits from "../model/limits.ts";
 
 /** How often a running cluster's certificates are thought of: the clock may jump, as a machine's does that slept. */
-const checkMs = 60_000;
+const checkMs = 10_000;
+/** After a failure: a machine that has joined asks the cluster each time. */
+const retryMs = 60_000;
 
 /** How often the files themselves are looked at: they may have been replaced. */
 const lookMs = 86_400_000;
@@ -55,8 +57,11 @@ export function startCertificateRenewal(
   }
   async function run(): Promise<void> {
     while (!stopped.signal.aborted) {
-      await check().catch((error) => log.error("cannot renew certificates", { error: String(error) }));
-      await timers.sleep(checkMs, stopped.signal).catch(() => {});
+      const pauseMs = await check().then(() => checkMs, (error) => {
+        log.error("cannot renew certificates", { error: String(error) });
+        return retryMs;
+      });
+      await timers.sleep(pauseMs, stopped.signal).catch(() => {});
     }
   }
   const running = run();

@@ -23,8 +23,14 @@ export interface Running {
   readonly leads?: () => boolean;
 }
 
-/** @param capacity of a node */
-type Start = (context: InstanceContext, capacity: Readonly<Record<string, string>>) => Promise<Running> | Running;
+export interface SimSettings {
+  /** Of every node. */
+  readonly capacity: Readonly<Record<string, string>>;
+  /** Signatures end in an order that no seed decides, so by default a request for a token gets an error. */
+  readonly tokenKeys?: Parameters<typeof apiServerConfig>[1] | undefined;
+}
+
+type Start = (context: InstanceContext, settings: SimSettings) => Promise<Running> | Running;
 
 /** Small: the simulated disk holds every byte of every member twice. */
 const segmentBytes = 256 * 1024;
@@ -41,9 +47,8 @@ export const simulatedKinds: Readonly<Partial<Record<ComponentKind, Start>>> = {
     const member = await startStoreInstance(context, { segmentBytes, isAllRemote: true });
     return { component: member, member, leads: () => member.status().leaderId === context.instance.name };
   },
-  async apiserver(context) {
-    // Signatures end in an order that no seed decides: here, who asks for a token gets an error.
-    const config = apiServerConfig(context, { privateKeyPem: "", publicKeyPem: "" });
+  async apiserver(context, { tokenKeys = { privateKeyPem: "", publicKeyPem: "" } }) {
+    const config = apiServerConfig(context, tokenKeys);
     return { component: await startApiServer(config, context.platform, connectMembers(context)) };
   },
   "controller-manager": (context) => ({ component: startControllerManagerInstance(context, {}) }),
@@ -52,7 +57,7 @@ export const simulatedKinds: Readonly<Partial<Record<ComponentKind, Start>>> = {
     return { component: scheduler, leads: () => scheduler.isLeader };
   },
   federation: (context) => ({ component: startFederationInstance(context) }),
-  kubelet(context, capacity) {
+  kubelet(context, { capacity }) {
     const config = kubeletConfig(context);
     // JSON: the msgpack codec is loaded on first use by the event loop, at a moment that no seed decides.
     const client = componentClient("kubelet", apiTransport(context, { tls: config.tls }), "json");

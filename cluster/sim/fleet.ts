@@ -16,6 +16,7 @@ import { type SimSite, SimSupervisor } from "./supervisor.ts";
 export interface FleetOptions
   extends Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation"> {
   readonly capacity: SimSite["capacity"];
+  readonly tokenKeys?: SimSite["tokenKeys"];
   /** For one of several clusters in a world: its name, and the second byte of its components' addresses. */
   readonly among?: { readonly name: string; readonly slice: number };
 }
@@ -34,11 +35,18 @@ export class Fleet {
   /** As the reshape lock of a live cluster. */
   readonly #changes = new Mutex();
 
-  constructor(world: World, { capacity, among, ...shape }: FleetOptions) {
+  constructor(world: World, { capacity, tokenKeys, among, ...shape }: FleetOptions) {
     const { name, slice } = among ?? { name: "sim", slice: 64 };
     const prefix = among === undefined ? "" : `${name}/`;
     this.admin = world.host(`${prefix}admin`);
-    this.#site = { world, authority: createSimAuthority(name), platform: this.admin.platform, prefix, capacity };
+    this.#site = {
+      world,
+      authority: createSimAuthority(name),
+      platform: this.admin.platform,
+      prefix,
+      capacity,
+      tokenKeys,
+    };
     this.first = new SimSupervisor(this.#site, {
       version: 1,
       name,

@@ -59,6 +59,11 @@ export interface SimChaos {
   restart(name: string): Promise<void>;
   /** Nothing runs there for so long; its clocks go on. */
   pause(target: ChaosTarget, duration: Duration): Promise<string>;
+  /**
+   * Sets wall clocks forward or back. Monotonic clocks and `clock.nowMs` do not notice.
+   * @param names the machines; default: all
+   */
+  stepClock(direction: "forward" | "back", by: Duration, names?: readonly string[]): void;
   /** Nothing passes between `names` and all other machines. */
   partition(names: readonly string[]): void;
   /** Ends every partition. */
@@ -284,6 +289,12 @@ export class Simulation implements SimCluster {
         const name = await this.#nameOf(target);
         this.#fleet.machine(name).stall(milliseconds(duration));
         return name;
+      },
+      stepClock: (direction, by, names) => {
+        const all = [...this.machines.map(({ name }) => name), this.#admin.name];
+        for (const name of names?.map((each) => this.#fleet.machine(each).name) ?? all) {
+          this.#world.host(name).jumpWallClock((direction === "forward" ? 1 : -1) * milliseconds(by));
+        }
       },
       partition: (names) => {
         for (const name of names) this.#fleet.machine(name);

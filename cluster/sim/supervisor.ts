@@ -16,19 +16,17 @@ import { InstancePool } from "../supervisor/pool.ts";
 import { ownVersions } from "../supervisor/versions.ts";
 import { apiTransport } from "../wiring/clients.ts";
 import type { InstanceContext } from "../wiring/context.ts";
-import { type Running, simulatedKinds } from "./components.ts";
+import { type Running, type SimSettings, simulatedKinds } from "./components.ts";
 import { SimProcess } from "./process.ts";
 
 /** What all machines of a simulated cluster share. */
-export interface SimSite {
+export interface SimSite extends SimSettings {
   readonly world: World;
   readonly authority: SimAuthority;
   /** Where the supervisors and the administrator run. */
   readonly platform: Platform;
   /** Begins the name of each host, so that several clusters can share a world. */
   readonly prefix: string;
-  /** Of every node. */
-  readonly capacity: Readonly<Record<string, string>>;
 }
 
 /** The supervisor of one machine of the topology, with its spec: the live pool, on simulated processes. */
@@ -102,7 +100,7 @@ export class SimSupervisor {
       dataDirectory: "",
       identity: (name) => this.identity(name),
       reportRole,
-    }, this.#site.capacity);
+    }, this.#site);
   }
 
   #newPool(): InstancePool {

@@ -14,6 +14,7 @@ import { type Growth, needsScaleUp, type PoolView } from "./core/scale_up.ts";
 import { rememberedTemplate, writeStatus } from "./core/status.ts";
 import type { CloudInformers } from "./informers.ts";
 import type { Pool } from "./provider.ts";
+import type { Rebase } from "../../api/time.ts";
 
 const onlyKey = "pool";
 
@@ -53,9 +54,10 @@ export function clusterAutoscaler(
     return undefined;
   }
 
-  function plan(view: PoolView): Round {
+  function plan(view: PoolView, rebase: Rebase): Round {
     const cluster = {
       pool: view,
+      rebase,
       nodes: nodes.list(),
       pods: pods.list(),
       daemonSets: daemonSets.list(),
@@ -113,10 +115,10 @@ export function clusterAutoscaler(
     async sync(_key, context) {
       const view = await viewPool();
       if (view === undefined) return;
-      let round = plan(view);
+      let round = plan(view, context.rebase);
       if (round.growth.added.length + round.evicted.length + round.removed.length > 0) {
         await catchUp(client, [nodes, pods]);
-        round = plan(view);
+        round = plan(view, context.rebase);
       }
       if (context.signal.aborted) return;
       await Promise.all(round.evicted.map(evict));

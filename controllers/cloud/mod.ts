@@ -6,6 +6,7 @@ import { clusterAutoscaler, type Scaling } from "./cluster_autoscaler.ts";
 import { createCloudInformers } from "./informers.ts";
 import { cloudNodeController } from "./nodes.ts";
 import type { CloudProvider } from "./provider.ts";
+import { ClockSteps } from "../../platform/clock_steps.ts";
 
 export type { Instance } from "./core/instance.ts";
 export type { ScalingTimers } from "./core/round.ts";
@@ -24,10 +25,12 @@ export function startCloudManager(
 ): Component {
   const informers = createCloudInformers(deps.client, deps);
   const life = new AbortController();
+  const steps = new ClockSteps(deps.clock);
+  const stepWatch = steps.watch(deps.timers);
   function depsOf(component: string) {
     const recorder = createEventRecorder({ component }, deps);
     life.signal.addEventListener("abort", () => recorder.stop());
-    return { ...deps, informers, recorder };
+    return { ...deps, informers, recorder, steps };
   }
   const runners = [createRunner(cloudNodeController(informers, provider), depsOf("cloud-node-controller"))];
   let needed = informers.all.filter(({ informer }) => informer === informers.nodes);
@@ -43,6 +46,7 @@ export function startCloudManager(
     }),
     stop() {
       life.abort();
+      stepWatch.cancel();
       for (const { informer } of needed) informer.stop();
       return Promise.resolve();
     },

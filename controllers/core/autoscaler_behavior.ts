@@ -20,6 +20,12 @@ export interface ScalingHistory {
   readonly changes: readonly Note[];
 }
 
+/** The history with all its times moved by `byMs`. */
+export function shifted({ recommendations, changes }: ScalingHistory, byMs: number): ScalingHistory {
+  const shift = (notes: readonly Note[]) => notes.map((note) => ({ ...note, at: note.at + byMs }));
+  return { recommendations: shift(recommendations), changes: shift(changes) };
+}
+
 const messages = {
   ReadyForNewScale: "recommended size matches current size",
   ScaleUpStabilized: "recent recommendations were lower than current one, applying the lowest recent recommendation",

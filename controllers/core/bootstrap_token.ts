@@ -2,7 +2,7 @@
 import { decodeBase64 } from "../../base/base64.ts";
 import type { ConfigMap, Secret } from "../../api/gen/types.ts";
 import { configMaps, secrets } from "../../api/resources.ts";
-import { parseTime } from "../../api/time.ts";
+import { parseTime, type Rebase, unstepped } from "../../api/time.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import * as limits from "../limits.ts";
 import { decide, type Decision } from "./action.ts";
@@ -21,10 +21,12 @@ function data(secret: Readonly<Secret>, key: string): string {
 }
 
 /** Deletes a token whose time is over. A time that cannot be read is over, as upstream. @param now ms since the epoch */
-export function reconcileToken(secret: Readonly<Secret>, now: number): Decision {
+export function reconcileToken(secret: Readonly<Secret>, now: number, rebase: Rebase = unstepped): Decision {
   const expiration = data(secret, "expiration");
   if (!isTokenSecret(secret) || expiration === "") return decide([]);
-  const left = (parseTime(expiration) ?? 0) - now;
+  // A clock that was set forward may be set back again, so the token stays until its time has really passed.
+  const createdAt = parseTime(secret.metadata?.creationTimestamp ?? "") ?? now;
+  const left = (parseTime(expiration) ?? 0) + Math.max(0, rebase(createdAt) - createdAt) - now;
   if (left <= 0) return decide([{ kind: "delete", info: secrets, objects: [secret] }]);
   return decide([], Math.min(left, limits.requestLookMs));
 }

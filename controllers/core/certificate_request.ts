@@ -3,7 +3,7 @@
  * has lain long enough. @see kubernetes pkg/controller/certificates
  */
 import type { CertificateSigningRequest } from "../../api/gen/types.ts";
-import { parseTime } from "../../api/time.ts";
+import { parseTime, type Rebase, unstepped } from "../../api/time.ts";
 import * as limits from "../limits.ts";
 import { sooner } from "./action.ts";
 
@@ -136,13 +136,16 @@ export function lifetime(
   request: Readonly<CertificateSigningRequest>,
   notAfter: number | null,
   now: number,
+  rebase: Rebase = unstepped,
 ): { readonly over: boolean; readonly requeueAfterMs: number | undefined } {
   const phase = phaseOf(request);
   const created = parseTime(request.metadata?.creationTimestamp ?? "") ?? now;
   const settled = (request.status?.conditions ?? [])
     .map((condition) => parseTime(condition.lastUpdateTime ?? condition.lastTransitionTime ?? ""))
     .reduce<number>((latest, at) => Math.max(latest, at ?? 0), created);
-  const end = phase === "pending" ? created + limits.pendingRequestMs : settled + limits.settledRequestMs;
+  const end = phase === "pending"
+    ? rebase(created) + limits.pendingRequestMs
+    : rebase(settled) + limits.settledRequestMs;
   const left = sooner(end - now, notAfter === null ? undefined : notAfter - now) ?? 0;
   return left <= 0 ? { over: true, requeueAfterMs: undefined } : { over: false, requeueAfterMs: left };
 }

@@ -2,7 +2,7 @@ import { equalJson } from "../../api/json_value.ts";
 import type { CronJob, CronJobStatus, Job, ObjectReference } from "../../api/gen/types.ts";
 import { isTimeZone, parseSchedule } from "../../api/cron.ts";
 import { cronJobs, jobs as jobsInfo } from "../../api/resources.ts";
-import { formatTime, formatZonedTime, parseTime } from "../../api/time.ts";
+import { formatTime, formatZonedTime, isFromTheFuture, parseTime } from "../../api/time.ts";
 import { requestLookMs } from "../limits.ts";
 import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 import { controllerReference } from "./claim.ts";
@@ -26,8 +26,8 @@ export interface CronJobView {
 export function reconcileCronJob(view: CronJobView, now: number): Decision {
   const { cronJob, jobs } = view;
   const actions: Action[] = [];
-  const surplus = surplusHistory(cronJob, jobs);
-  const known = follow(cronJob, jobs, surplus, actions);
+  const surplus = surplusHistory(cronJob, jobs, now);
+  const known = follow(cronJob, jobs, surplus, actions, now);
   const start = cronJob.metadata?.deletionTimestamp === undefined
     ? startDue({ ...cronJob, status: known }, view, now)
     : { actions: [] };
@@ -56,11 +56,16 @@ function follow(
   jobs: readonly Readonly<Job>[],
   surplus: readonly Readonly<Job>[],
   actions: Action[],
+  now: number,
 ): CronJobStatus {
   const { active: before = [], ...rest } = cronJob.status ?? {};
   const announce = eventsFor(cronJobs, cronJob);
   const tell = (...event: Parameters<typeof announce>) => actions.push({ kind: "announce", event: announce(...event) });
   const status: CronJobStatus = rest;
+  const isAhead = (time = "") => isFromTheFuture(parseTime(time) ?? 0, now);
+  // After the clock was set back, the schedule resumes from the present.
+  if (isAhead(status.lastScheduleTime)) status.lastScheduleTime = formatTime(now);
+  if (isAhead(status.lastSuccessfulTime)) delete status.lastSuccessfulTime;
   const active: ObjectReference[] = [];
   const byUid = new Map(jobs.map((job) => [job.metadata?.uid ?? "", job]));
   for (const reference of before) {
@@ -75,7 +80,8 @@ function follow(
   for (const job of jobs) {
     const { uid = "", name = "" } = job.metadata ?? {};
     const scheduled = parseTime(job.metadata?.annotations?.[scheduledKey] ?? "");
-    const isNew = scheduled !== undefined && scheduled > (parseTime(status.lastScheduleTime ?? "") ?? -Infinity);
+    const isNew = scheduled !== undefined && !isFromTheFuture(scheduled, now) &&
+      scheduled > (parseTime(status.lastScheduleTime ?? "") ?? -Infinity);
     if (isNew) status.lastScheduleTime = formatTime(scheduled);
     const isListed = before.some((reference) => reference.uid === uid);
     if (endOf(job) === undefined && !isListed) {
@@ -84,7 +90,7 @@ function follow(
     }
     const done = jobCondition(job, "Complete") === undefined ? undefined : job.status?.completionTime;
     const isLater = (parseTime(done ?? "") ?? -Infinity) > (parseTime(status.lastSuccessfulTime ?? "") ?? -Infinity);
-    if (done !== undefined && isLater) status.lastSuccessfulTime = done;
+    if (done !== undefined && isLater && !isAhead(done)) status.lastSuccessfulTime = done;
   }
   return active.length === 0 ? status : { ...status, active };
 }
@@ -167,17 +173,20 @@ function jobOf(cronJob: Readonly<CronJob>, name: string, at: number): Job {
   };
 }
 
-function surplusHistory(cronJob: Readonly<CronJob>, jobs: readonly Readonly<Job>[]): Readonly<Job>[] {
+function surplusHistory(cronJob: Readonly<CronJob>, jobs: readonly Readonly<Job>[], now: number): Readonly<Job>[] {
   const { successfulJobsHistoryLimit, failedJobsHistoryLimit } = cronJob.spec;
   return [
-    ...oldest(jobs.filter((job) => endOf(job) === "Complete"), successfulJobsHistoryLimit),
-    ...oldest(jobs.filter((job) => endOf(job) === "Failed"), failedJobsHistoryLimit),
+    ...oldest(jobs.filter((job) => endOf(job) === "Complete"), now, successfulJobsHistoryLimit),
+    ...oldest(jobs.filter((job) => endOf(job) === "Failed"), now, failedJobsHistoryLimit),
   ].filter((job) => job.metadata?.deletionTimestamp === undefined);
 }
 
-/** All but the `keep` that started last; what never started is the last of all. */
-function oldest(jobs: Readonly<Job>[], keep = Infinity): Readonly<Job>[] {
-  const startOf = (job: Readonly<Job>) => parseTime(job.status?.startTime ?? "") ?? Infinity;
+/** All but the `keep` that started last; what never started is the last of all, and a start in the future the first. */
+function oldest(jobs: Readonly<Job>[], now: number, keep = Infinity): Readonly<Job>[] {
+  function startOf(job: Readonly<Job>): number {
+    const start = parseTime(job.status?.startTime ?? "");
+    return start === undefined ? Infinity : isFromTheFuture(start, now) ? -Infinity : start;
+  }
   const nameOf = (job: Readonly<Job>) => job.metadata?.name ?? "";
   const byStart = (a: Readonly<Job>, b: Readonly<Job>) => {
     const [x, y] = [startOf(a), startOf(b)];

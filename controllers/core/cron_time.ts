@@ -1,12 +1,14 @@
 /** Which start of a CronJob is due, and when to look again. */
 import type { CronJob } from "../../api/gen/types.ts";
 import type { Schedule } from "../../api/cron.ts";
-import { parseTime } from "../../api/time.ts";
+import { isFromTheFuture, parseTime } from "../../api/time.ts";
 
 /** More missed starts than that are worth a warning. */
 const missedMany = 100;
 /** A look a little late never comes too early for a clock that is a little behind. */
 const lookDelayMs = 100;
+/** A CronJob that was created before the clock was set back makes up for starts of this long ago. */
+const lookBackMs = 60_000;
 
 export interface Due {
   /** The latest start that is due and has not been made; ms since the epoch. */
@@ -16,20 +18,21 @@ export interface Due {
 
 /** Of the starts that were missed only the latest is made up for. @param now ms since the epoch */
 export function due(cronJob: Readonly<CronJob>, schedule: Schedule, now: number): Due {
-  const earliest = earliestOf(cronJob);
+  const earliest = earliestOf(cronJob, now);
   const deadline = cronJob.spec.startingDeadlineSeconds;
   return latestBetween(schedule, deadline === undefined ? earliest : Math.max(earliest, now - deadline * 1000), now);
 }
 
 /** Milliseconds until the next start; undefined when there will be none. */
 export function untilNextRun(cronJob: Readonly<CronJob>, schedule: Schedule, now: number): number | undefined {
-  const next = schedule.next(latestBetween(schedule, earliestOf(cronJob), now).at ?? earliestOf(cronJob));
+  const next = schedule.next(latestBetween(schedule, earliestOf(cronJob, now), now).at ?? earliestOf(cronJob, now));
   const after = next !== undefined && next <= now ? schedule.next(now) : next;
   return after === undefined ? undefined : after + lookDelayMs - now;
 }
 
-function earliestOf({ status, metadata }: Readonly<CronJob>): number {
-  return parseTime(status?.lastScheduleTime ?? "") ?? parseTime(metadata?.creationTimestamp ?? "") ?? 0;
+function earliestOf({ status, metadata }: Readonly<CronJob>, now: number): number {
+  const earliest = parseTime(status?.lastScheduleTime ?? "") ?? parseTime(metadata?.creationTimestamp ?? "") ?? 0;
+  return isFromTheFuture(earliest, now) ? now - lookBackMs : earliest;
 }
 
 /** Years of missed minutes are not gone through one by one: from a guess near the end on, only the last ones are. */

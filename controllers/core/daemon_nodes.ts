@@ -5,6 +5,7 @@ import { nextDelayMs } from "../../base/backoff.ts";
 import { type Action, byCreation, eventsFor, sooner } from "./action.ts";
 import { isUpdated } from "./daemon_pods.ts";
 import { allowsSurge, type Changes, type DaemonState } from "./daemon_rolling.ts";
+import { isFromTheFuture } from "../../api/time.ts";
 
 /** Of a node on which a daemon failed: how long the next failed one stays, from when. */
 export interface FailedPod {
@@ -23,7 +24,7 @@ export function failedAgain(before: FailedPod | undefined, now: number): FailedP
 }
 
 export function isForgotten({ since }: FailedPod, now: number): boolean {
-  return now - since > 2 * backoff.maxMs;
+  return now - since > 2 * backoff.maxMs || isFromTheFuture(since, now);
 }
 
 export interface Managed extends Changes {

@@ -31,6 +31,7 @@ import {
   withCondition,
 } from "./deployment_status.ts";
 import { fencepostsOf, newShareSize, scaleProportionally, type Share, shrinkOld } from "./rolling.ts";
+import { type Rebase } from "../../api/time.ts";
 
 export interface DeploymentView {
   readonly deployment: Readonly<Deployment>;
@@ -42,6 +43,7 @@ export interface DeploymentView {
   readonly namesake: Readonly<ReplicaSet> | undefined;
   /** Why the last try to create a ReplicaSet failed, if it did. */
   readonly createFailure: string | null;
+  readonly rebase?: Rebase;
 }
 
 /**
@@ -203,7 +205,7 @@ function finish(
   }
   const conditions = foundConditions(deployment, sets, now);
   const { status: next, requeueAfterMs } = status === "rollout"
-    ? rolloutStatus(deployment, sets, conditions, now)
+    ? rolloutStatus(deployment, sets, conditions, now, view.rebase)
     : { status: countedStatus(deployment, sets, conditions, now), requeueAfterMs: undefined };
   const update = equalJson(next, deployment.status ?? {}) ? [] : [writeStatus(deployment, next)];
   return decide([...actions, ...update], requeueAfterMs);

@@ -1,7 +1,7 @@
 import { type NewCondition, transitionTime } from "../../api/conditions.ts";
 import type { Deployment, DeploymentCondition, DeploymentStatus } from "../../api/gen/types.ts";
 import { quote } from "../../api/go_text.ts";
-import { formatTime, parseTime } from "../../api/time.ts";
+import { formatTime, parseTime, type Rebase, unstepped } from "../../api/time.ts";
 import { withoutZeros } from "./action.ts";
 import type { Sets } from "./deployment_sets.ts";
 import { fencepostsOf } from "./rolling.ts";
@@ -120,6 +120,7 @@ export function rolloutStatus(
   sets: Sets,
   conditions: readonly DeploymentCondition[],
   now: number,
+  rebase: Rebase = unstepped,
 ): { status: DeploymentStatus; requeueAfterMs?: number } {
   const status = countedStatus(deployment, sets, conditions, now);
   let next = status.conditions ?? [];
@@ -133,7 +134,7 @@ export function rolloutStatus(
       ? `Deployment ${quote(deployment.metadata?.name ?? "")}`
       : `ReplicaSet ${quote(sets.current.share.name)}`;
     const deadlineMs = (deployment.spec?.progressDeadlineSeconds ?? 0) * 1000;
-    const leftMs = (parseTime(progressing?.lastUpdateTime ?? "") ?? now) + deadlineMs - now;
+    const leftMs = rebase(parseTime(progressing?.lastUpdateTime ?? "") ?? now) + deadlineMs - now;
     const progress = (state: string, reason: string, text: string, fresh = false) =>
       withCondition(next, { type: "Progressing", status: state, reason, message: `${subject} ${text}` }, now, fresh);
     if (isComplete(deployment, status)) {

@@ -1,7 +1,7 @@
 import { equalJson } from "../../api/json_value.ts";
 import type { Job, JobCondition, JobStatus, Pod } from "../../api/gen/types.ts";
 import { jobs, pods as podsInfo } from "../../api/resources.ts";
-import { formatTime } from "../../api/time.ts";
+import { formatTime, type Rebase, unstepped } from "../../api/time.ts";
 import { type Action, decide, type Decision, eventsFor, sooner, withoutZeros } from "./action.ts";
 import { claim, workloadSelector } from "./claim.ts";
 import { type BackoffRecord, recordFinished } from "./job_failures.ts";
@@ -32,6 +32,7 @@ export interface JobView {
   readonly burst: number;
   /** Pods that the status may list as not counted yet. */
   readonly uncountedMax: number;
+  readonly rebase?: Rebase;
 }
 
 export interface JobDecision extends Decision {
@@ -67,7 +68,10 @@ export function reconcileJob(view: JobView, now: number): JobDecision {
   // A pod is let go only once the status that lists it is stored: the first failure ends the step.
   const actions = [...claims, ...update, ...events, ...account.releases, ...plan.actions];
   // Once the outcome is decided the deadline changes nothing: the end of the last pod wakes the Job.
-  const wait = sooner(plan.waitMs, plan.target === undefined ? deadlineLeft({ ...job, status }, now) : undefined);
+  const wait = sooner(
+    plan.waitMs,
+    plan.target === undefined ? deadlineLeft({ ...job, status }, now, view.rebase) : undefined,
+  );
   return { ...decide(actions, wait), backoff: record };
 }
 
@@ -80,8 +84,8 @@ interface Plan {
 }
 
 function planOf(view: JobView, seen: Observation, record: BackoffRecord, now: number): Plan {
-  const { job, burst } = view;
-  const target = targetOf(job, seen, now);
+  const { job, burst, rebase = unstepped } = view;
+  const target = targetOf(job, seen, now, rebase);
   if (target !== undefined) {
     if (seen.active.length === 0) return { target, actions: [], managed: false };
     // Pods that are stopped because the Job has succeeded are no failures.
@@ -90,7 +94,7 @@ function planOf(view: JobView, seen: Observation, record: BackoffRecord, now: nu
     return { target, actions, managed: false };
   }
   if (job.metadata?.deletionTimestamp !== undefined) return { target, actions: [], managed: false };
-  const changes = managePods(job, seen, record, { burst, now });
+  const changes = managePods(job, seen, record, { burst, now, rebase });
   const { completions } = job.spec ?? {};
   const enough = completions === undefined ? seen.succeeded > 0 : seen.succeeded >= completions;
   if (enough && seen.active.length === 0 && changes.actions.length === 0) {

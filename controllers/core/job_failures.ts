@@ -1,7 +1,7 @@
 /** How a Job's pods fail: what the failure policy says of it, and how long to wait before the next one. */
 import type { Job, Pod, PodFailurePolicyRule } from "../../api/gen/types.ts";
 import { podCondition } from "../../api/pods.ts";
-import { parseTime } from "../../api/time.ts";
+import { isFromTheFuture, parseTime, type Rebase, unstepped } from "../../api/time.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { failureCountKey, ignoredFailureCountKey } from "./job_indexes.ts";
 
@@ -27,15 +27,21 @@ export function recordFinished(
   const lastSuccessMs = Math.max(-Infinity, ...succeeded.map(finishedAt));
   const after = failed.map(finishedAt).filter((time) => time > lastSuccessMs);
   const before = succeeded.length === 0 ? record : noFailures;
-  return after.length === 0
-    ? before
-    : { failures: before.failures + after.length, lastFailureMs: Math.max(...after, before.lastFailureMs) };
+  if (after.length === 0) return before;
+  const latestMs = Math.max(...after);
+  const wasSetBack = isFromTheFuture(before.lastFailureMs, latestMs);
+  const lastFailureMs = wasSetBack ? latestMs : Math.max(latestMs, before.lastFailureMs);
+  return { failures: before.failures + after.length, lastFailureMs };
 }
 
 /** Milliseconds to wait before a failed pod is replaced: 10 s, doubled with each failure. @param now ms since the epoch */
-export function backoffLeft({ failures, lastFailureMs }: BackoffRecord, now: number): number {
+export function backoffLeft(
+  { failures, lastFailureMs }: BackoffRecord,
+  now: number,
+  rebase: Rebase = unstepped,
+): number {
   if (failures === 0) return 0;
-  return Math.max(0, lastFailureMs + backoffMs(backoff, failures - 1) - now);
+  return Math.max(0, rebase(lastFailureMs) + backoffMs(backoff, failures - 1) - now);
 }
 
 /** When the last container ended; else when the pod ceased to be ready or was deleted; ms since the epoch. */

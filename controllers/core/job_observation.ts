@@ -1,7 +1,7 @@
 /** What a Job's pods amount to, counted and not yet counted, and whether the Job is over because of it. */
 import type { Job, JobCondition, Pod, SuccessPolicy } from "../../api/gen/types.ts";
 import { isPodActive, isPodReady, isPodTerminal } from "../../api/pods.ts";
-import { formatTime, parseTime } from "../../api/time.ts";
+import { formatTime, parseTime, type Rebase, unstepped } from "../../api/time.ts";
 import { failsIndex, failuresBefore, hasFailed, judge } from "./job_failures.ts";
 import { completionIndexOf, parseIndexes } from "./job_indexes.ts";
 
@@ -121,7 +121,12 @@ export function newCondition(
  * The condition that says how the Job will end, `FailureTarget` or `SuccessCriteriaMet`, as soon as that is certain; its
  * pods may still have to go. Completion by numbers is not among them: extra pods are first removed like any surplus.
  */
-export function targetOf(job: Readonly<Job>, seen: Observation, now: number): JobCondition | undefined {
+export function targetOf(
+  job: Readonly<Job>,
+  seen: Observation,
+  now: number,
+  rebase: Rebase = unstepped,
+): JobCondition | undefined {
   const known = knownTarget(job);
   if (known !== undefined) return known;
   const fail = (reason: string, message: string) => newCondition("FailureTarget", reason, message, now);
@@ -131,7 +136,7 @@ export function targetOf(job: Readonly<Job>, seen: Observation, now: number): Jo
   if (seen.failed > (job.spec?.backoffLimit ?? 6) || restartsExceed(job, seen.pods)) {
     return fail("BackoffLimitExceeded", "Job has reached the specified backoff limit");
   }
-  const left = deadlineLeft(job, now);
+  const left = deadlineLeft(job, now, rebase);
   if (left !== undefined && left <= 0) {
     return fail("DeadlineExceeded", "Job was active longer than specified deadline");
   }
@@ -149,13 +154,13 @@ export function targetOf(job: Readonly<Job>, seen: Observation, now: number): Jo
 }
 
 /** Milliseconds until the Job has been active for too long; undefined when it may be for ever, or is suspended. */
-export function deadlineLeft(job: Readonly<Job>, now: number): number | undefined {
+export function deadlineLeft(job: Readonly<Job>, now: number, rebase: Rebase = unstepped): number | undefined {
   const { spec, status } = job;
   const start = parseTime(status?.startTime ?? "");
   if (spec?.activeDeadlineSeconds === undefined || start === undefined) return undefined;
   // A Job that is being resumed still has the start time from before; resuming it begins anew.
   if (spec.suspend === true || jobCondition(job, "Suspended") !== undefined) return undefined;
-  return start + spec.activeDeadlineSeconds * 1000 - now;
+  return rebase(start) + spec.activeDeadlineSeconds * 1000 - now;
 }
 
 /** Containers restarted in place count against the limit too. */

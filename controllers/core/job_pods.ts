@@ -14,6 +14,7 @@ import { completionIndexOf, failureCountKey, firstPending, ignoredFailureCountKe
 import { hasValidIndex, type IndexView, isTracked, type Observation, trackingFinalizer } from "./job_observation.ts";
 import { podsToDelete } from "./pod_ranking.ts";
 import { podCreation, podDeletion, podFromTemplate } from "./replica_pods.ts";
+import { type Rebase } from "../../api/time.ts";
 
 export interface PodChanges {
   readonly actions: Action[];
@@ -26,7 +27,7 @@ export function managePods(
   job: Readonly<Job>,
   seen: Observation,
   backoff: BackoffRecord,
-  { burst, now }: { readonly burst: number; readonly now: number },
+  { burst, now, rebase }: { readonly burst: number; readonly now: number; readonly rebase: Rebase },
 ): PodChanges {
   const wanted = job.spec?.suspend === true ? 0 : wantedActive(job, seen);
   const surplus = removable(seen, wanted, now).slice(0, burst);
@@ -36,12 +37,12 @@ export function managePods(
   const missing = wanted - waiting - seen.active.length;
   if (missing <= 0) return { actions: [] };
   const perIndex = job.spec?.backoffLimitPerIndex !== undefined;
-  const waitMs = perIndex ? 0 : backoffLeft(backoff, now);
+  const waitMs = perIndex ? 0 : backoffLeft(backoff, now, rebase);
   if (waitMs > 0) return { actions: [], waitMs };
   if (seen.indexes === null) {
     return create(job, Array.from({ length: Math.min(missing, burst) }, () => podOf(job)));
   }
-  return createIndexed(job, seen, seen.indexes, { count: Math.min(missing, burst), now });
+  return createIndexed(job, seen, seen.indexes, { count: Math.min(missing, burst), now, rebase });
 }
 
 function wantedActive({ spec }: Readonly<Job>, { active, succeeded, indexes }: Observation): number {
@@ -71,7 +72,7 @@ function createIndexed(
   job: Readonly<Job>,
   seen: Observation,
   indexes: IndexView,
-  { count, now }: { readonly count: number; readonly now: number },
+  { count, now, rebase }: { readonly count: number; readonly now: number; readonly rebase: Rebase },
 ): PodChanges {
   const indexesOf = (pods: readonly Readonly<Pod>[]) =>
     new Set(pods.map(completionIndexOf).filter((index) => index !== undefined));
@@ -80,7 +81,7 @@ function createIndexed(
   const waits = new Map<number, number>();
   for (const [index, pod] of indexes.delayed) {
     const { counted, ignored } = failuresBefore(pod);
-    const left = backoffLeft({ failures: counted + ignored + 1, lastFailureMs: finishedAt(pod) }, now);
+    const left = backoffLeft({ failures: counted + ignored + 1, lastFailureMs: finishedAt(pod) }, now, rebase);
     if (left > 0) waits.set(index, left);
   }
   const later = new Set(waits.keys());

@@ -10,7 +10,7 @@ import { equalJson } from "../../api/json_value.ts";
 import { controllerOf, isPodActive, isPodTerminal, tolerates } from "../../api/pods.ts";
 import { allocatedFinalizer, reservationsMax } from "../../api/resource_claims.ts";
 import { pods, resourceClaims } from "../../api/resources.ts";
-import { parseTime } from "../../api/time.ts";
+import { parseTime, type Rebase, unstepped } from "../../api/time.ts";
 import { type Action, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { disrupt } from "./disruption_target.ts";
@@ -142,6 +142,7 @@ export function evictForTaints(
   users: readonly Readonly<Pod>[],
   slicesOf: (pool: string) => readonly Readonly<ResourceSlice>[],
   now: number,
+  rebase: Rebase = unstepped,
 ): Decision {
   let dueAt = Infinity;
   for (const { driver, pool, device, tolerations = [] } of claim.status?.allocation?.devices?.results ?? []) {
@@ -154,10 +155,9 @@ export function evictForTaints(
         each.tolerationSeconds ?? Infinity
       );
       if (stays.includes(Infinity)) continue;
-      dueAt = Math.min(
-        dueAt,
-        (parseTime(taint.timeAdded ?? "") ?? 0) + 1000 * (stays.length === 0 ? 0 : Math.min(...stays)),
-      );
+      const addedAt = parseTime(taint.timeAdded ?? "");
+      const staysMs = 1000 * (stays.length === 0 ? 0 : Math.min(...stays));
+      dueAt = Math.min(dueAt, (addedAt === undefined ? 0 : rebase(addedAt)) + staysMs);
     }
   }
   if (dueAt > now) return decide([], dueAt === Infinity ? undefined : dueAt - now);

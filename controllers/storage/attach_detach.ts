@@ -110,7 +110,11 @@ export function attachDetachController({ informers, client }: Storage): Controll
       const sharing = volumes.byIndex(storageIndex.unique, key);
       const volume = sharing.find((each) => usersOf(each).length > 0);
       await context.execute(
-        reconcileAttachments({ uniqueName: key, volume, sites: sitesOf(key, sharing, context.now) }),
+        reconcileAttachments({
+          uniqueName: key,
+          volume,
+          sites: sitesOf(key, sharing, context.now - context.steppedMs),
+        }),
       );
     },
   };

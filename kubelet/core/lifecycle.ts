@@ -5,7 +5,7 @@ import { nextBackoff, retryAt } from "./backoff.ts";
 import { currentSandbox, latestOf, pastInit, podText, restartsAfter } from "./containers.ts";
 import { planResize } from "./resize.ts";
 import { followRounds, thisRound } from "./restart_all.ts";
-import { crashRetryAt, startErrorShownUntil, statusOf } from "./status.ts";
+import { crashRetryAt, finishedAt, startErrorShownUntil, statusOf } from "./status.ts";
 import type { Effect, ObservedContainer, PodMemory, StartFailure, StepInput, StepResult } from "./types.ts";
 
 /** When the pod asks for no grace of its own. */
@@ -73,7 +73,7 @@ function checkDeadline(draft: Draft): void {
   const phase = input.pod.status?.phase;
   if (seconds === undefined || memory.failure !== null || phase === "Failed" || phase === "Succeeded") return;
   const start = parseTime(input.pod.status?.startTime ?? "") ?? memory.startTimeMs;
-  const deadline = start + seconds * 1000;
+  const deadline = (input.rebase?.(start) ?? start) + seconds * 1000;
   if (input.now < deadline) return wakeAt(draft, deadline);
   const message = "Pod was active on the node longer than the specified deadline";
   memory.failure = { reason: "DeadlineExceeded", message };
@@ -273,7 +273,7 @@ function mayStart(draft: Draft, container: Readonly<Container>, latest: Observed
         (latest.cause === undefined ? "" : `: ${latest.cause}`),
     );
     wakeAt(draft, retryMs);
-    wakeAt(draft, startErrorShownUntil(latest));
+    wakeAt(draft, startErrorShownUntil(input, latest));
     return false;
   }
   // Only with a sandbox is the container begun in this very step, and only then is the retry spent.
@@ -282,7 +282,7 @@ function mayStart(draft: Draft, container: Readonly<Container>, latest: Observed
     const entry = memory.crashBackoff.get(container.name);
     memory.crashBackoff.set(
       container.name,
-      nextBackoff(entry, latest.finishedAtMs, input.now, { initialMs, maxMs }),
+      nextBackoff(entry, finishedAt(input, latest), input.now, { initialMs, maxMs }),
     );
   }
   return true;

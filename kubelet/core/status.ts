@@ -67,12 +67,17 @@ function waitingState(input: StepInput, memory: PodMemory, spec: Readonly<Contai
 /** When a crashed container may start again. */
 export function crashRetryAt(input: StepInput, memory: PodMemory, container: ObservedContainer): number {
   const { restartBackoffMs: initialMs, restartBackoffMaxMs: maxMs } = input.timings;
-  return retryAt(memory.crashBackoff.get(container.name), container.finishedAtMs, { initialMs, maxMs });
+  return retryAt(memory.crashBackoff.get(container.name), finishedAt(input, container), { initialMs, maxMs });
+}
+
+/** When a container ended, on the clock as it is set now. */
+export function finishedAt({ rebase }: StepInput, { finishedAtMs }: ObservedContainer): number {
+  return rebase?.(finishedAtMs) ?? finishedAtMs;
 }
 
 /** Until when a container whose program could not be started says why, before it says when it is tried again. */
-export function startErrorShownUntil({ reason, finishedAtMs }: ObservedContainer): number {
-  return reason === "StartError" ? finishedAtMs + errorShownMs : 0;
+export function startErrorShownUntil(input: StepInput, container: ObservedContainer): number {
+  return container.reason === "StartError" ? finishedAt(input, container) + errorShownMs : 0;
 }
 
 function crashLoop(input: StepInput, memory: PodMemory, spec: Readonly<Container>): ContainerState {
@@ -147,7 +152,7 @@ function containerStatus(
     if (restarts && failure !== undefined && failure.atMs >= latest.finishedAtMs) {
       status.lastState = status.state;
       status.state = waitingState(input, memory, spec);
-    } else if (restarts && input.now < startErrorShownUntil(latest)) {
+    } else if (restarts && input.now < startErrorShownUntil(input, latest)) {
       status.lastState = status.state;
       status.state = waiting("RunContainerError", messageOf(input, latest));
     } else if (restarts && crashRetryAt(input, memory, latest) > input.now) {

@@ -1,5 +1,6 @@
 import type { Pod, PodCondition, PodStatus, ResourceRequirements } from "../../api/gen/types.ts";
 import type { CrashBackoff } from "./backoff.ts";
+import { type Rebase } from "../../api/time.ts";
 
 /** What the runtime has, in the words of CRI. Times are milliseconds since the epoch. */
 export interface ObservedSandbox {
@@ -130,6 +131,8 @@ export interface StepInput {
   readonly refuseResize: () => ResizeRefusal | null;
   /** Milliseconds since the epoch. */
   readonly now: number;
+  /** For the times of the pod's status and of its containers; absent: the clock has not stepped. */
+  readonly rebase?: Rebase;
 }
 
 /** What has to happen. Each is idempotent and is not asked for again while it is in flight. */
@@ -198,4 +201,15 @@ export function createPodMemory(nowMs: number): PodMemory {
 export interface ResizeRefusal {
   readonly reason: "Infeasible" | "Deferred";
   readonly message: string;
+}
+
+/** Moves the times that the kubelet has noted along with a step of the clock. `startTimeMs` is a timestamp, and stays. */
+export function shiftPodMemory(memory: PodMemory, byMs: number): void {
+  for (const times of [memory.kills, memory.backoffReported]) for (const [key, ms] of times) times.set(key, ms + byMs);
+  for (const entry of [...memory.crashBackoff.values(), ...memory.imageBackoff.values()]) entry.lastUpdateMs += byMs;
+  for (const [name, failure] of memory.startFailures) {
+    memory.startFailures.set(name, { ...failure, atMs: failure.atMs + byMs, retryAtMs: failure.retryAtMs + byMs });
+  }
+  if (memory.terminatingSinceMs >= 0) memory.terminatingSinceMs += byMs;
+  memory.resize.retryAtMs += byMs;
 }

@@ -19,6 +19,8 @@ export interface PodCertificatesDeps {
 /** One source of one pod. */
 interface Slot {
   issued?: KeyPair & { readonly refreshAtMs: number };
+  /** A clock has stepped since the pair was issued. */
+  isStale?: boolean;
   /** Kept until it is certified: an RSA key takes seconds to make. */
   next?: Awaited<ReturnType<Certificates["makeKey"]>>;
   /** Of the request that waits for its answer. */
@@ -45,7 +47,9 @@ export class PodCertificates {
     const ofPod = this.#slots.get(uid) ?? new Map<string, Slot>();
     const slot = ofPod.get(id) ?? {};
     this.#slots.set(uid, ofPod.set(id, slot));
-    if (slot.issued !== undefined && this.#deps.clock.now() < slot.issued.refreshAtMs) return slot.issued;
+    if (slot.issued !== undefined && !slot.isStale && this.#deps.clock.now() < slot.issued.refreshAtMs) {
+      return slot.issued;
+    }
     try {
       return await this.#obtain(pod, source, slot);
     } catch (error) {
@@ -55,6 +59,11 @@ export class PodCertificates {
       }
       return slot.issued;
     }
+  }
+
+  /** Has every certificate issued again at its next use, after a clock has stepped. */
+  renewAll(): void {
+    for (const ofPod of this.#slots.values()) for (const slot of ofPod.values()) slot.isStale = true;
   }
 
   forget(podUid: string): void {
@@ -85,6 +94,7 @@ export class PodCertificates {
         throw new Error(slot.refusal);
       }
       delete slot.next;
+      delete slot.isStale;
       delete slot.requestName;
       slot.issued = {
         key,

@@ -52,6 +52,7 @@ export function createSimulatedVolumes(client: RestClient): Volumes {
     recent: () => null,
     subPath: async (volume, subPath) => `${volume}/${subPath}`,
     isStale: () => false,
+    expireCredentials: () => {},
     used: async () => emptyTree,
     release: async () => {},
     unmount: async () => {},

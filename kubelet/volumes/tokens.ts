@@ -14,10 +14,12 @@ export interface IssuedToken {
 
 interface Token {
   readonly issued: IssuedToken;
+  /** On the monotonic clock. */
   readonly renewAtMs: number;
 }
 
 interface TokenResponse {
+  readonly metadata?: { readonly creationTimestamp?: string };
   readonly status?: Partial<IssuedToken>;
 }
 
@@ -26,6 +28,8 @@ export interface Tokens {
   /** @param audience "" for the API server's own @throws what the client throws */
   get(pod: Readonly<Pod>, audience: string, expirationSeconds: number): Promise<IssuedToken>;
   forget(podUid: string): void;
+  /** Forgets all tokens, after a clock has stepped. */
+  clear(): void;
 }
 
 export function createTokens(client: RestClient, clock: Clock): Tokens {
@@ -36,8 +40,8 @@ export function createTokens(client: RestClient, clock: Clock): Tokens {
       const ofPod = known.getOrInsertComputed(uid, () => new Map<string, Token>());
       const key = `${audience}\n${expirationSeconds}`;
       const found = ofPod.get(key);
-      if (found !== undefined && clock.now() < found.renewAtMs) return found.issued;
-      const { status = {} } = await client.createSubresource<TokenResponse>(
+      if (found !== undefined && clock.monotonic() < found.renewAtMs) return found.issued;
+      const { metadata, status = {} } = await client.createSubresource<TokenResponse>(
         serviceAccounts,
         { name: pod.spec?.serviceAccountName ?? "default", namespace, subresource: "token" },
         {
@@ -52,12 +56,14 @@ export function createTokens(client: RestClient, clock: Clock): Tokens {
         },
       );
       const { token = "", expirationTimestamp = "" } = status;
-      const now = clock.now();
+      // Both times are the server's, whose clock may differ from this machine's.
+      const now = parseTime(metadata?.creationTimestamp ?? "") ?? clock.now();
       const lifeMs = (parseTime(expirationTimestamp) ?? now + expirationSeconds * 1000) - now;
       const issued = { token, expirationTimestamp };
-      ofPod.set(key, { issued, renewAtMs: now + lifeMs * renewAfter });
+      ofPod.set(key, { issued, renewAtMs: clock.monotonic() + lifeMs * renewAfter });
       return issued;
     },
     forget: (podUid) => void known.delete(podUid),
+    clear: () => known.clear(),
   };
 }

@@ -42,6 +42,8 @@ export interface Volumes {
   subPath(volume: string, subPath: string): Promise<string>;
   /** Whether files made from API objects are due to be read again. */
   isStale(pod: Readonly<Pod>): boolean;
+  /** Makes every token and pod certificate stale, because a clock has stepped. */
+  expireCredentials(): void;
   /** What lies in a volume that is the pod's own. */
   used(podUid: string, volume: string): Promise<TreeSize>;
   /** Gives back to their drivers the volumes of a pod that runs no more. Idempotent. @throws while a driver fails */

@@ -242,6 +242,11 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       );
       return fromApi && (clock.monotonic() - last.at > limits.volumeRefreshMs || last.marks !== marksOf(pod));
     },
+    expireCredentials() {
+      tokens.clear();
+      podCertificates?.renewAll();
+      for (const [uid, last] of known) known.set(uid, { ...last, at: -Infinity });
+    },
     used: (podUid, volume) => meter.measure(`${directoryOf(podUid)}/volumes/${volume}`),
     release: (podUid) => mutex.run(podUid, async () => await csi?.volumes.release(podUid)),
     async unmount(podUid) {

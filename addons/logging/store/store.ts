@@ -16,6 +16,7 @@ import { orRefusal, Refusal } from "../core/errors.ts";
 import { indexDocument } from "../core/fields.ts";
 import * as limits from "../limits.ts";
 import { type NewLine, OpenFiles, Segment, slotsMax } from "./segment.ts";
+import { ClockSteps } from "../../../platform/clock_steps.ts";
 
 export interface StoreOptions {
   readonly directory: string;
@@ -36,6 +37,7 @@ export type StoreDeps = Pick<Platform, "clock" | "disk"> & {
  */
 export class LogStore {
   readonly #options: StoreOptions;
+  readonly #steps: ClockSteps;
   readonly #deps: StoreDeps;
   readonly #files: OpenFiles;
   readonly #lock: DiskLock;
@@ -48,6 +50,7 @@ export class LogStore {
   private constructor(options: StoreOptions, deps: StoreDeps, lock: DiskLock) {
     this.#options = options;
     this.#deps = deps;
+    this.#steps = new ClockSteps(deps.clock);
     this.#lock = lock;
     this.#files = new OpenFiles(deps.openDatabase);
   }
@@ -105,8 +108,10 @@ export class LogStore {
     return this.#exclusively(async () => {
       const segments = this.#segments.length;
       for (const index of this.#catalogue.indices.values()) {
-        const before = this.#deps.clock.now() - this.#retentionOf(index);
-        for (const each of this.segmentsOf(index)) if (each.summary.written.to < before) await this.#remove(each);
+        for (const each of this.segmentsOf(index)) {
+          const writtenAt = this.#steps.rebase("", each.summary.written.to);
+          if (writtenAt < this.#deps.clock.now() - this.#retentionOf(index)) await this.#remove(each);
+        }
       }
       await this.#keepSize();
       const empty = [...this.#catalogue.indices.values()].filter((it) => it.isImplicit && !this.segmentsOf(it).length);

@@ -3,7 +3,7 @@ import { uninitializedTaint } from "../../../api/cloud.ts";
 import type { DaemonSet, Node, Pod, Taint } from "../../../api/gen/types.ts";
 import { isPodActive, isPodTerminal } from "../../../api/pods.ts";
 import { nodes as nodesInfo } from "../../../api/resources.ts";
-import { parseTime } from "../../../api/time.ts";
+import { parseTime, type Rebase, unstepped } from "../../../api/time.ts";
 import { type Action, eventsFor } from "../../core/action.ts";
 import { isNodeReady, notReadyTaint } from "../../core/node_lifecycle.ts";
 import { taintOf } from "./instance.ts";
@@ -25,6 +25,7 @@ export interface ScalingTimers {
 }
 
 export interface RoundView {
+  readonly rebase?: Rebase;
   readonly pool: PoolView;
   readonly nodes: readonly Readonly<Node>[];
   readonly pods: readonly Readonly<Pod>[];
@@ -53,8 +54,14 @@ interface Member {
   readonly guests: readonly Readonly<Pod>[];
 }
 
+interface RoundTime {
+  readonly now: number;
+  readonly rebase: Rebase;
+}
+
 /** @param now ms since the epoch */
 export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now: number): Round {
+  const time = { now, rebase: view.rebase ?? unstepped };
   const { pool } = view;
   const nodes = new Map(view.nodes.map((node) => [node.metadata?.name ?? "", node]));
   const pods = Map.groupBy(
@@ -68,7 +75,7 @@ export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now:
   for (const instance of pool.instances) {
     const { name } = instance;
     const node = nodes.get(name);
-    const waitedMs = node === undefined ? view.missedForMs(name) : ageOf(node, now);
+    const waitedMs = node === undefined ? view.missedForMs(name) : ageOf(node, time);
     if (waitedMs < timers.patienceMs && (node === undefined || !hasArrived(node))) {
       // Or the pods that it was made for would get another one in every round.
       layout.expect(instance, pool.template, pods.get(name));
@@ -84,24 +91,24 @@ export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now:
   const spare = members.length - pool.min;
   const leaving = members.filter(({ node }) => taintOf(node, leavingTaint.key) !== undefined);
   for (const { name, node } of members) states[name] = isNodeReady(node) ? "ready" : "not ready";
-  for (const [i, member] of leaving.entries()) seeOff(round, member, i < spare, timers, now);
+  for (const [i, member] of leaving.entries()) seeOff(round, member, i < spare, timers, time);
   if (!round.isAtRest) return round;
   const ready = members.filter(({ node }) => isNodeReady(node));
   const needed = planShrinking(ready.map(({ node }) => node), ready.length - pool.min, view.budgetsOf, layout);
-  markUnneeded(round, ready, needed, timers, now);
+  markUnneeded(round, ready, needed, timers, time);
   return round;
 }
 
 /** Evicts a leaving node's pods and then gives up its machine, or calls the whole off. */
-function seeOff(round: Round, member: Member, isSpare: boolean, timers: ScalingTimers, now: number): void {
+function seeOff(round: Round, member: Member, isSpare: boolean, timers: ScalingTimers, time: RoundTime): void {
   const { name, node, guests } = member;
-  const isOverdue = guests.length > 0 && taintedForMs(node, leavingTaint, now) >= timers.patienceMs;
+  const isOverdue = guests.length > 0 && taintedForMs(node, leavingTaint, time) >= timers.patienceMs;
   const obstacle = !isSpare ? "the pool is at its minimum" : isOverdue ? "pods remain" : scaleDownBlocker(node, guests);
   round.isAtRest = false;
   round.states[name] = "leaving";
   if (obstacle !== undefined) {
     const event = eventsFor(nodesInfo, node)("Warning", "ScaleDownFailed", `failed to drain the node: ${obstacle}`);
-    round.actions.push(mark(node, null, now), { kind: "announce", event });
+    round.actions.push(mark(node, null, time.now), { kind: "announce", event });
   } else if (guests.length === 0) round.removed.push(name);
   else round.evicted.push(...guests.filter((pod) => isPodActive(pod) && pod.spec?.nodeName === name));
 }
@@ -112,7 +119,7 @@ function markUnneeded(
   members: readonly Member[],
   needed: ReadonlyMap<string, string>,
   { unneededMs }: ScalingTimers,
-  now: number,
+  time: RoundTime,
 ): void {
   const due: Member[] = [];
   for (const member of members) {
@@ -121,14 +128,14 @@ function markUnneeded(
     round.states[name] = isUnneeded ? "unneeded" : `needed: ${needed.get(name)}`;
     if (isUnneeded) round.isAtRest = false;
     if (isUnneeded !== (taintOf(node, unneededTaint.key) !== undefined)) {
-      round.actions.push(mark(node, isUnneeded ? unneededTaint : null, now));
-    } else if (isUnneeded && taintedForMs(node, unneededTaint, now) >= unneededMs) due.push(member);
+      round.actions.push(mark(node, isUnneeded ? unneededTaint : null, time.now));
+    } else if (isUnneeded && taintedForMs(node, unneededTaint, time) >= unneededMs) due.push(member);
   }
-  if (members.some(({ node }) => ageOf(node, now) < unneededMs)) return;
+  if (members.some(({ node }) => ageOf(node, time) < unneededMs)) return;
   const empty = due.filter(({ guests }) => guests.length === 0);
   for (const { node } of empty.length > 0 ? empty : due.slice(-1)) {
     const event = eventsFor(nodesInfo, node)("Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
-    round.actions.push(mark(node, leavingTaint, now), { kind: "announce", event });
+    round.actions.push(mark(node, leavingTaint, time.now), { kind: "announce", event });
   }
 }
 
@@ -139,12 +146,12 @@ function mark(node: Readonly<Node>, taint: Taint | null, now: number): Action {
   return { kind: "patch", info: nodesInfo, object: node, patch: { spec: { taints } } };
 }
 
-function taintedForMs(node: Readonly<Node>, { key }: Taint, now: number): number {
-  return now - 1_000 * (Number(taintOf(node, key)?.value) || 0);
+function taintedForMs(node: Readonly<Node>, { key }: Taint, { now, rebase }: RoundTime): number {
+  return now - rebase(1_000 * (Number(taintOf(node, key)?.value) || 0));
 }
 
-function ageOf({ metadata }: Readonly<Node>, now: number): number {
-  return now - (parseTime(metadata?.creationTimestamp ?? "") ?? 0);
+function ageOf({ metadata }: Readonly<Node>, { now, rebase }: RoundTime): number {
+  return now - rebase(parseTime(metadata?.creationTimestamp ?? "") ?? 0);
 }
 
 function hasArrived(node: Readonly<Node>): boolean {

@@ -1,0 +1,121 @@
+/**
+ * Detects steps of the wall clock, by comparing it with the monotonic one. The monotonic clock stands still while a machine is
+ * suspended, so a resume is a step forward.
+ */
+import { alignedDelayMs } from "../base/aligned_delay.ts";
+import type { Clock, Millis, Timer, Timers } from "./mod.ts";
+
+/** A smaller difference is jitter, or the rounding of API timestamps to seconds. */
+const stepMsMin = 2_000;
+const checkMs = 5_000;
+const periodsMax = 64;
+const rememberedMax = 10_000;
+
+/** A stretch of monotonic time in which the wall clock did not step. Neighbours overlap by the time between two checks. */
+interface Period {
+  readonly fromMs: Millis;
+  toMs: Millis;
+  /** The wall clock minus the monotonic one. */
+  readonly offsetMs: Millis;
+}
+
+export interface ClockStep {
+  /** Negative when the clock was set back. */
+  readonly byMs: Millis;
+  /** How long ago the step was noticed. */
+  readonly agoMs: Millis;
+}
+
+export class ClockSteps {
+  readonly #clock: Clock;
+  readonly #past: Period[] = [];
+  #current: Period;
+  #totalMs = 0;
+  #last: { readonly byMs: Millis; readonly atMs: Millis } | null = null;
+  /** The monotonic times of timestamps that the wall clock may reach a second time. */
+  readonly #remembered = new Map<string, Millis>();
+  readonly #listeners = new Set<() => void>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    const toMs = clock.monotonic();
+    this.#current = { fromMs: -Infinity, toMs, offsetMs: clock.now() - toMs };
+  }
+
+  /** The sum of all steps so far. */
+  totalMs(): Millis {
+    this.#check();
+    return this.#totalMs;
+  }
+
+  /** The latest step, or null if there was none. */
+  last(): ClockStep | null {
+    this.#check();
+    return this.#last && { byMs: this.#last.byMs, agoMs: this.#clock.monotonic() - this.#last.atMs };
+  }
+
+  /**
+   * Converts a stored timestamp to the clock as it is set now, so that `now - result` is the time that has really passed. In
+   * doubt it takes the younger age, because deadlines delete things: a timestamp that no known setting of the clock explains
+   * counts from the first call.
+   * @param owner names the object that holds the timestamp
+   */
+  rebase(owner: string, timeMs: Millis): Millis {
+    this.#check();
+    const { fromMs, toMs: nowMs, offsetMs } = this.#current;
+    const plainMs = timeMs - offsetMs;
+    const isPlain = plainMs >= fromMs - stepMsMin && plainMs <= nowMs + stepMsMin;
+    if (isPlain && this.#remembered.size === 0 && this.#past.length === 0) return timeMs;
+    const key = `${timeMs} ${owner}`;
+    const readings = this.#past.flatMap((period) => {
+      const atMs = timeMs - period.offsetMs;
+      return atMs >= period.fromMs - stepMsMin && atMs <= period.toMs ? [atMs] : [];
+    });
+    if (isPlain) readings.push(plainMs);
+    const atMs = this.#remembered.get(key) ?? (readings.length === 0 ? nowMs : Math.max(...readings));
+    if (atMs === plainMs) return timeMs;
+    this.#remembered.delete(key);
+    this.#remembered.set(key, atMs);
+    // A Map keeps the order of insertion, so the first key is the least recently used.
+    if (this.#remembered.size > rememberedMax) this.#remembered.delete(this.#remembered.keys().next().value ?? "");
+    return Math.round(atMs + offsetMs);
+  }
+
+  /** Calls `listener` after each step, until `signal` aborts. */
+  subscribe(listener: () => void, signal: AbortSignal): void {
+    if (signal.aborted) return;
+    this.#listeners.add(listener);
+    signal.addEventListener("abort", () => this.#listeners.delete(listener), { once: true });
+  }
+
+  /** Checks every few seconds, for an owner that may not ask for a long time. */
+  watch(timers: Pick<Timers, "schedule">): Timer {
+    let timer: Timer;
+    const schedule = () => {
+      timer = timers.schedule(alignedDelayMs(this.#clock.now(), checkMs), () => {
+        schedule();
+        this.#check();
+      });
+    };
+    schedule();
+    return { cancel: () => timer.cancel() };
+  }
+
+  #check(): void {
+    const beforeMs = this.#clock.monotonic();
+    const offsetMs = this.#clock.now() - beforeMs;
+    const { toMs: checkedMs, offsetMs: formerMs } = this.#current;
+    const byMs = offsetMs - formerMs;
+    const isStep = Math.abs(byMs) >= stepMsMin;
+    // A process that was paused between the two readings has not seen a step.
+    if (isStep && this.#clock.monotonic() - beforeMs > stepMsMin / 2) return this.#check();
+    this.#current.toMs = beforeMs;
+    if (!isStep) return;
+    this.#past.push(this.#current);
+    if (this.#past.length > periodsMax) this.#past.shift();
+    this.#current = { fromMs: checkedMs, toMs: beforeMs, offsetMs };
+    this.#totalMs += Math.round(byMs);
+    this.#last = { byMs: Math.round(byMs), atMs: beforeMs };
+    for (const listener of this.#listeners) listener();
+  }
+}

@@ -1,0 +1,19 @@
+/** `deno task soak:month [SEED]`: 30 simulated days, with three episodes each. */
+import { checkNoGrowth, randomEpisodes, runMonth } from "./run.ts";
+
+const days = 30;
+const episodesPerDay = 3;
+
+if (import.meta.main) {
+  const seed = Number(Deno.args[0] ?? 1);
+  if (!Number.isSafeInteger(seed)) throw new RangeError(`Cannot use the seed "${Deno.args[0]}"`);
+  const { samples, ...report } = await runMonth({
+    seed,
+    episodes: randomEpisodes(seed, days * episodesPerDay),
+    periodMs: 86_400_000 / episodesPerDay,
+    controlPlanes: 3,
+    onSample: (sample) => console.log(JSON.stringify(sample)),
+  });
+  checkNoGrowth(samples);
+  console.log(`Nothing grew: ${JSON.stringify(report)}`);
+}
