@@ -1,17 +1,18 @@
+import { resolve } from "node:path";
 import { DeadlineError, defaultWaitMs, stretched } from "./deadlines.ts";
 import { failedError, systemFailure } from "./errors.ts";
 
 /** Where clusters live: `$SAUROPOD_HOME`, else `~/.sauropod`; one directory a cluster, plus the register of slices. */
 export function homeDirectory(): string {
   const explicit = Deno.env.get("SAUROPOD_HOME");
-  if (explicit !== undefined && explicit !== "") return explicit;
+  if (explicit !== undefined && explicit !== "") return resolve(explicit);
   const home = Deno.env.get("HOME") ?? Deno.env.get("USERPROFILE");
   if (home === undefined || home === "") {
     throw failedError("Cannot find a home directory: neither SAUROPOD_HOME nor HOME is set", {
       hint: "export SAUROPOD_HOME=/a/writable/directory",
     });
   }
-  return `${home}/.sauropod`;
+  return resolve(home, ".sauropod");
 }
 
 export function dataDirectory(name: string): string {

@@ -147,7 +147,7 @@ async function stage(
   const saved = { path: `${staging}/${entryNames.store}`, directory: manifest.directory };
   const store = await readRestoredStore(saved, spec, platform);
   await seedMembers(staging, spec, store, platform);
-  const isCopy = resolve(manifest.directory) !== resolve(dataDirectory(spec.name));
+  const isCopy = resolve(manifest.directory) !== dataDirectory(spec.name);
   for (const line of restoreWarnings(store, { spec, root: staging, isCopy })) log(line);
   await writeSpec(staging, spec);
   // They must name the address, which may be a new one.

@@ -9,6 +9,7 @@ import { workerNetworkOf } from "../network/pod_network.ts";
 import { cgroupNameOf, workerName, workerNumberOf, workerNumbers } from "../model/addresses.ts";
 import { endProcesses, identify, runningPids, signalProcess } from "../host/processes.ts";
 import type { ClusterSpec } from "../model/spec.ts";
+import { withoutLinks } from "./displaced.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 
 const endGraceMs = 6_000;
@@ -45,7 +46,9 @@ export function readProcessTable(
   name: string,
   startedIn: readonly string[] = [],
 ): { parents: Map<number, number>; marked: Set<number> } {
-  return readMarkedProcesses([dataDirectory(name), ...startedIn].map((each) => `SAUROPOD_CONTAINER_OF=${each}\0`));
+  // A kubelet names the directory without symbolic links.
+  const directories = [dataDirectory(name), withoutLinks(dataDirectory(name)), ...startedIn];
+  return readMarkedProcesses(directories.map((each) => `SAUROPOD_CONTAINER_OF=${each}\0`));
 }
 
 /** Every process's parent, and the processes that have one of these texts in their environment. */

@@ -4,7 +4,7 @@
  */
 import { omitUndefined } from "../../base/objects.ts";
 import type { ProcessId } from "../../platform/mod.ts";
-import { dataDirectory, layout, readTextIfPresent } from "../home.ts";
+import { dataDirectory, homeDirectory, layout, readTextIfPresent } from "../home.ts";
 import { tryRead } from "../host/files.ts";
 import { identify, runningPids } from "../host/processes.ts";
 import type { ClusterSpec } from "../model/spec.ts";
@@ -42,7 +42,8 @@ export async function markEnvironment(full: ClusterSpec): Promise<Record<string,
     spec: { ...required, ...omitUndefined({ podCidr, serviceCidr, enclosed, criAddress, cni, kindName }) },
     ca: await readTextIfPresent(`${namedDirectory}/${layout.pki}/ca.crt`) ?? "",
   };
-  return { [variable]: JSON.stringify(mark) };
+  // Components work in the cluster's directory, where a relative SAUROPOD_HOME would mean another place.
+  return { [variable]: JSON.stringify(mark), SAUROPOD_HOME: homeDirectory() };
 }
 
 /** This process's mark, for children that do not inherit its environment. */

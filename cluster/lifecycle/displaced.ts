@@ -123,7 +123,7 @@ function specFieldsIn(directory: string): Readonly<Record<string, unknown>> {
 }
 
 /** Resolves the links in that part of a path which exists. */
-function withoutLinks(path: string): string {
+export function withoutLinks(path: string): string {
   try {
     return Deno.realPathSync(path);
   } catch {

@@ -20,7 +20,8 @@ export async function saveBackup(
   const { disk, clock } = deps;
   const { path, clusterId, note } = target;
   if (await disk.stat(path) !== null) throw new StoreError("InvalidArgument", `Cannot save to ${path}: it exists`);
-  const temporary = `${path}.part`;
+  // Named after the cluster: the next save replaces what a killed one has left, and no file of the user.
+  const temporary = `${path}.${clusterId.slice(0, 8)}.tmp`;
   for (let attempt = 1;; attempt++) {
     try {
       const file = await disk.open(temporary, { create: true, truncate: true });
