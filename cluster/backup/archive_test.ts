@@ -188,3 +188,9 @@ Deno.test("an extended attribute with = or % in its name comes back under that n
   reader.write(encodeEntry({ ...plainEntry({ path: "f", kind: "file" }), extended }));
   assert.deepEqual(found?.extended, extended);
 });
+
+Deno.test(skipIf(missing, "a symbolic link outside the volumes is not saved, and fails the save"), async () => {
+  using scratch = new Scratch();
+  await scratch.sh("mkdir -p from/config; ln -s ../../secret from/config/link");
+  await assert.rejects(scratch.save(), /config\/link of the cluster's directory: it is a link/);
+});

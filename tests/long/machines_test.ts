@@ -13,6 +13,10 @@ asRootInOwnNetwork(import.meta.url, () => {
     assert.match(await b.join(command), /store-1 \(learner\).*votes once a third machine has joined/s);
     await c.join(command);
     await c.untilSurvivesAnyLoss();
+    for (const refused of [["scale", "control-planes", "3"], ["member", "add"], ["member", "remove", "store-1"]]) {
+      assert.match((await a.run(refused)).stderr, /come and go with its machines/, refused.join(" "));
+    }
+    assert.match((await a.run(["token", "create", "--control-plane", "--ttl", "25h"])).stderr, /at most 24h/);
 
     using client = b.client();
     const before = await readySince(client);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../platform/deno/test_wait.ts";
-import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { run, succeeded, TestHome } from "../e2e/harness.ts";
+import { releasedCli } from "./released.ts";
 
 /** Members lose their data in clusters that a release has made; `member replace` and `recover` are killed and repeated. */
 
@@ -8,15 +9,7 @@ const shape = ["--control-planes", "3", "--workers", "1", "--runtime", "hollow",
 
 /** A stopped cluster with one ConfigMap, made by that commit where the clone has it. @returns its directory */
 async function madeBy(test: TestHome, release: string): Promise<string> {
-  let cwd = root;
-  if ((await run("git", ["cat-file", "-e", release])).code === 0) {
-    succeeded(
-      await run("sh", ["-c", 'git archive --prefix=released/ "$1" | tar -x -C "$2"', "sh", release, test.home]),
-    );
-    cwd = `${test.home}/released`;
-  } else console.log(`${release} is not in this clone: the cluster is made by this version`);
-  const released = (...args: string[]) =>
-    run(Deno.execPath(), ["task", "cluster", ...args], { cwd, env: test.env, timeoutMs: 180_000 }).then(succeeded);
+  const released = await releasedCli(test, release);
   await released("up", ...shape, ...release === "45ffbc4" ? [] : ["--addons", "none"]);
   await test.ok("create", "configmap", "precious");
   await released("stop");

@@ -5,6 +5,7 @@ import { createInformer, createRestClient, createTransport } from "../../client/
 import { tryRead } from "../../cluster/host/files.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { TestHome } from "../e2e/harness.ts";
+import { releasedCli } from "./released.ts";
 
 const small = ["--control-planes", "1", "--workers", "0", "--hollow-nodes", "1"];
 
@@ -129,4 +130,29 @@ Deno.test("a copy from a snapshot gets empty volumes of its own, and a second re
     await test.clusterOk("down", "--name", "copy");
     assert.equal(journal("default"), "started");
   }
+});
+
+Deno.test("a volume, a snapshot and a backup of ac49c45b open whole, also in another home", async () => {
+  await using test = await TestHome.make();
+  await using other = await TestHome.make();
+  const [snapshot, backup] = [`${test.home}/old.snap`, `${test.home}/old.backup`];
+  const released = await releasedCli(test, "ac49c45b");
+  await released("up", "--all-in-one", "--control-planes", "1", "--workers", "1", "--runtime", "process");
+  await test.apply(writer);
+  await test.ok("wait", "--for=condition=Ready", "pod/db", "--timeout=90s");
+  const volume = await test.ok("get", "pvc", "data", "-o", "jsonpath={.spec.volumeName}");
+  const starts = ({ home }: TestHome) =>
+    tryRead(`${home}/clusters/default/volumes/${volume}/journal`)?.split("\n").length;
+  await test.until("the pod has written", async () => starts(test) === 1);
+  await released("snapshot", "save", snapshot);
+  await released("backup", "save", backup);
+  await released("stop");
+
+  await test.clusterOk("snapshot", "restore", "--replace", snapshot);
+  await test.clusterOk("start");
+  await test.until("the pod has written to its old volume", async () => starts(test) === 2);
+  await test.clusterOk("stop");
+  await other.clusterOk("backup", "restore", backup);
+  await other.until("the restored pod has written to the restored volume", async () => starts(other) === 2);
+  assert.equal(starts(test), 2);
 });

@@ -1,0 +1,17 @@
+import assert from "node:assert/strict";
+import { promises } from "./index.ts";
+
+function wordsOf(path: string): string {
+  return Deno.readTextFileSync(new URL(`../../${path}`, import.meta.url)).replaceAll("`", "").replaceAll(/\s+/g, " ");
+}
+
+for (const [page, lines] of Object.entries(promises)) {
+  Deno.test(`each listed promise of ${page} is still made, and its test still exists`, () => {
+    const manual = wordsOf(`docs/${page}`);
+    const stale = lines.trim().split("\n").filter((line) => {
+      const [promise = "", file = "", test = ""] = line.trim().split(" => ");
+      return test === "" || !manual.includes(promise) || !wordsOf(file).includes(test);
+    });
+    assert.deepEqual(stale, []);
+  });
+}
