@@ -22,7 +22,7 @@ export interface ExtensionOptions {
   readonly serving: KeyPair;
 }
 
-/** What is needed to authenticate and authorize a request. */
+/** The dependencies that authenticate and authorize a request. */
 export interface RequestAuth {
   readonly auth: DelegatedAuth;
   /**

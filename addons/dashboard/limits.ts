@@ -5,9 +5,9 @@ export const sessionsOfUserMax = 20;
 export const sessionIdleMs = 12 * 3_600_000;
 /** Watches, logs and terminals of one session. */
 export const socketsMax = 100;
-/** What an apiserver takes. */
+/** The largest request body that an apiserver accepts. */
 export const bodyBytesMax = 3 * 1024 * 1024;
-/** Of a sign-in or a fault. */
+/** The largest body of a sign-in or of a request to inject a fault. */
 export const ownBodyBytesMax = 64 * 1024;
 /** A stream waits while the browser is so far behind. */
 export const backlogBytes = 1024 * 1024;
@@ -21,6 +21,6 @@ export const reviewTimeoutMs = 5_000;
 export const rightFreshMs = 5_000;
 /** While no apiserver answers, its last word counts so long for looking and healing. */
 export const rightStaleMs = 3_600_000;
-/** What the page keeps of a log. */
+/** The page keeps this many lines of a log. */
 export const logLinesMax = 2_000;
 export const logCharsMax = 500_000;

@@ -7,7 +7,10 @@ const name = "dashboard";
 
 export const dashboardPod = { port: 9090, pageDirectory: "/etc/dashboard" };
 
-/** Its account has no role. The page comes in a ConfigMap, since a built-in image holds no npm package. */
+/**
+ * The dashboard's ServiceAccount has no role. The page comes in a ConfigMap, since a built-in image holds no npm
+ * package.
+ */
 export function dashboardObjects(files: PageFiles): Manifest[] {
   const labels = labelsOf(name);
   const { port, pageDirectory } = dashboardPod;

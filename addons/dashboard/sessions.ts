@@ -19,7 +19,10 @@ export interface Session {
   usedAt: number;
 }
 
-/** Who is signed in. Tokens stay here: the browser keeps an id that means nothing once the server has ended. */
+/**
+ * The sessions of signed-in users. Tokens stay here: the browser keeps an ID that means nothing once the server has
+ * ended.
+ */
 export class Sessions {
   /** The one used longest ago first. */
   readonly #all = new Map<string, Session>();

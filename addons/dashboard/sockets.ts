@@ -1,6 +1,7 @@
 /**
- * What lasts travels by WebSocket: a browser opens six HTTP/1.1 connections to a server for all its tabs, and watches
- * would use them up. Binary messages are the API's bytes; a text message is a Status that says why there are no more.
+ * Long-running responses travel by WebSocket: a browser opens six HTTP/1.1 connections to a server for all its tabs,
+ * and watches would use them up. Binary messages are the API's bytes; a text message is a Status that says why there
+ * are no more.
  */
 import { ApiError, errorFromBody, serviceUnavailable } from "../../api/status.ts";
 import { utf8 } from "../../base/bytes.ts";

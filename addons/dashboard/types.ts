@@ -1,10 +1,10 @@
-/** What the page and its server say to each other beside the Kubernetes API. */
+/** The messages that the page and its server exchange beside the Kubernetes API. */
 
 /** `GET /session` */
 export interface Identity {
   readonly user: string;
   readonly cluster: string;
-  /** Of the kubeconfig's context or of the ServiceAccount; "": none. */
+  /** The namespace of the kubeconfig's context or of the ServiceAccount, or "" for none. */
   readonly namespace: string;
   /** Whether the server sees the cluster's processes. */
   readonly hasPlane: boolean;
@@ -16,18 +16,18 @@ export interface PlaneComponent {
   readonly state: "ready" | "starting" | "down" | "paused" | "isolated";
   readonly leads: boolean;
   readonly restarts: number;
-  /** Of members of the store. */
+  /** The Raft state of a store member; null for other components. */
   readonly raft: { readonly term: number; readonly commit: number } | null;
-  /** Of apiservers: watches, followed logs and sessions. */
+  /** An apiserver's open watches, followed logs and sessions; null for other components. */
   readonly watches: number | null;
 }
 
 /** `GET /plane` */
 export interface PlaneView {
   readonly components: readonly PlaneComponent[];
-  /** What is broken on purpose, in words. */
+  /** A sentence for each injected fault. */
   readonly faults: readonly string[];
-  /** Those that this cluster can be put through. */
+  /** The chaos scenarios that can run on this cluster. */
   readonly scenarios: readonly string[];
   /** The one under way, or the last. */
   readonly trial: Trial | null;
@@ -75,7 +75,7 @@ export interface Plane {
   inject(fault: Fault, user: string): Promise<void>;
 }
 
-/** What RBAC has to allow. No apiserver serves these resources: they exist in roles alone. */
+/** The permissions that RBAC has to grant. No apiserver serves these resources: they exist in roles alone. */
 export const planeRights = {
   view: { verb: "list", group: "sauropod.dev", resource: "components" },
   inject: { verb: "create", group: "sauropod.dev", resource: "faults" },

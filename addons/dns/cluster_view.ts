@@ -11,7 +11,7 @@ export interface WatchedCluster extends ClusterView {
   /** Resolves when every name of the cluster is known. */
   readonly synced: Promise<void>;
   readonly hasSynced: boolean;
-  /** Of any object so far. */
+  /** Counts the changes to all watched objects so far. */
   readonly changes: number;
   /** Pods cost a watch of all of them: it is there from the first call on. */
   watchPods(): Promise<void>;

@@ -64,7 +64,7 @@ export class Forwarder {
           ...query(random.int(0x10000), question, edns),
           checkingDisabled: options.checkingDisabled,
         };
-        // By datagram first, whatever the client chose: some resolvers speak nothing else.
+        // UDP is tried first, whatever the client chose, because some resolvers speak nothing else.
         const overTcp = this.#settings.forceTcp;
         try {
           const timeoutMs = Math.min(limits.forwardTryMs, leftMs);

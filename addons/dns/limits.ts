@@ -4,7 +4,7 @@
 export const maxQueryBytes = 4_096;
 /** Longest answer by UDP, however much a client says it takes. */
 export const maxUdpBytes = 4_096;
-/** What a client takes that does not say (RFC 1035). */
+/** The largest UDP response for a client that announces no size (RFC 1035). */
 export const plainUdpBytes = 512;
 /** Queries under way at once; beyond them datagrams are dropped, as by a full network. */
 export const maxQueries = 2_000;

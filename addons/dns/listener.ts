@@ -135,7 +135,7 @@ function replyTo(query: Message, answer: Answer): Message {
     authorities: answer.authorities,
     additionals: answer.additionals,
     isResponse: true,
-    // What needs more than four bits needs EDNS to say it.
+    // A response code of more than four bits can only be sent with EDNS.
     rcode: edns === null && answer.rcode > 15 ? rcodes.serverFailure : answer.rcode,
     recursionAvailable: true,
     authenticData: false,
@@ -143,7 +143,7 @@ function replyTo(query: Message, answer: Answer): Message {
   };
 }
 
-/** What cannot be read has at least an id. */
+/** Builds the FORMERR response to an unreadable query, which needs only its ID. */
 function malformed(bytes: Uint8Array): Uint8Array | null {
   const [high = 0, low = 0, flags = 0x80] = bytes;
   if (bytes.length < 12 || (flags & 0x80) !== 0) return null;

@@ -11,7 +11,7 @@ export interface Lookup {
   readonly name: string;
   /** `A`, `SRV`; absent: addresses, or whose an address is. */
   readonly type: string | undefined;
-  /** Of the pod's resolv.conf. */
+  /** The search domains of the pod's resolv.conf. */
   readonly searches: readonly string[];
   readonly server: DnsServer;
 }
@@ -27,7 +27,7 @@ export interface LookupResult {
 const dotsMin = 5;
 
 /**
- * What a pod would be answered: with few dots the search path comes first (`options ndots:5`).
+ * Looks a name up as a pod would: with few dots the search path comes first (`options ndots:5`).
  * @throws {TypeError} for what is no name or type @throws {NetworkError} when nobody answers
  */
 export async function lookUp(
@@ -45,7 +45,8 @@ export async function lookUp(
   for (const each of reverse === null ? candidates(plain, name.endsWith("."), searches) : [plain]) {
     tried.push(nameText(each));
     const question = { name: each, type: wanted, class: internet };
-    // By TCP: a Service answers no datagram of a socket that is bound to every address of the machine.
+    // The lookup uses TCP, because a Service answers no datagram of a socket that is bound to every address of the
+    // machine.
     const how = { overTcp: true, timeoutMs: limits.forwardTimeoutMs + 500 };
     const { message } = await exchange(server, query(deps.random.int(0x10000), question, null), how, deps);
     if (message.answers.length > 0) return { answers: message.answers.map(recordText), tried, outcome: "found" };

@@ -46,7 +46,7 @@ export interface DnsOptions {
 
 const namespace = "kube-system";
 const labels = { "k8s-app": "kube-dns" };
-/** What dashboards and clients look for: the name that the Service has had since before CoreDNS. */
+/** Dashboards and clients look for this name, which the Service has had since before CoreDNS. */
 const service = "kube-dns";
 
 /** All that the cluster's DNS is, called as kubeadm calls it, in the order in which it is made. */
@@ -139,7 +139,7 @@ function deployment({ replicas }: DnsOptions): KubeObject {
         spec: {
           serviceAccountName: "coredns",
           priorityClassName: "system-cluster-critical",
-          // What the cluster does not know is asked of whom the machine asks.
+          // Names outside the cluster are forwarded to the machine's own resolvers.
           dnsPolicy: "Default",
           tolerations: [
             { key: "CriticalAddonsOnly", operator: "Exists" },

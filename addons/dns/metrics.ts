@@ -20,7 +20,7 @@ const rcodeNames = new Map<number, string>([
   [rcodes.refused, "REFUSED"],
 ]);
 
-/** By the names that dashboards for CoreDNS know. */
+/** The metrics have the names that dashboards for CoreDNS query. */
 export function dnsMetrics(metrics: Metrics): DnsMetrics {
   const requests = metrics.counter("coredns_dns_requests_total", "Queries by type and protocol.");
   const responses = metrics.counter("coredns_dns_responses_total", "Responses by response code.");

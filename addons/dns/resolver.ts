@@ -25,7 +25,7 @@ export interface ResolverDeps extends Pick<Platform, "clock" | "random" | "log">
   readonly ownAddress: string;
 }
 
-/** What is said of one question. */
+/** The answer to one question. */
 export type Answer = Pick<
   Message,
   "rcode" | "isAuthoritative" | "isTruncated" | "answers" | "authorities" | "additionals"
@@ -179,7 +179,7 @@ export class Resolver {
   }
 }
 
-/** What another server said, without what it said to us alone: the message's id, its flags. */
+/** Takes the answer from another server's response, without that message's ID and flags. */
 function answerOf({ rcode, isTruncated, answers, authorities, additionals }: Message): Answer {
   return { rcode, isAuthoritative: false, isTruncated, answers, authorities, additionals };
 }

@@ -1,6 +1,6 @@
 import type { EndpointSlice, Service } from "../../api/gen/types.ts";
 
-/** What of the cluster has names. Keys are `namespace/name`, addresses are in any notation. */
+/** The cluster's objects that have DNS names. Keys are `namespace/name`, addresses are in any notation. */
 export interface ClusterView {
   hasNamespace(name: string): boolean;
   service(key: string): Readonly<Service> | undefined;
@@ -9,7 +9,7 @@ export interface ClusterView {
   importedService(key: string): Readonly<Service> | undefined;
   importedSlices(key: string): readonly Readonly<EndpointSlice>[];
   readonly hasImports: boolean;
-  /** Whose ClusterIP it is. */
+  /** Returns the Services that have this ClusterIP. */
   servicesAt(address: string): readonly Readonly<Service>[];
   slicesAt(address: string): readonly Readonly<EndpointSlice>[];
   hasPod(namespace: string, address: string): boolean;

@@ -34,7 +34,7 @@ export interface ViewListeners {
   /** The next plan may differ from the last. */
   changed(): void;
   endpointsChanged(service: string): void;
-  /** Of an object that {@linkcode ClusterView.find} knows. */
+  /** Called when the status changes of an object that {@linkcode ClusterView.find} knows. */
   statusChanged(uid: string): void;
 }
 
@@ -44,7 +44,7 @@ export interface ClusterView {
   slicesOf(service: string): readonly Readonly<EndpointSlice>[];
   /** An Ingress or an object of the Gateway API. */
   find(uid: string): readonly [kinds.ResourceInfo, Readonly<KubeObject>] | undefined;
-  /** Those that were made for Gateways; none while it is not known which Gateways there are. */
+  /** Returns the Services that were created for Gateways, or none until the Gateways are known. */
   gatewayServices(): readonly Readonly<Service>[];
   service(key: string): Readonly<Service> | undefined;
   stop(): void;

@@ -1,6 +1,6 @@
 /** A request's or an answer's head, and its trailers. Also the most that is read from a connection at once. */
 export const headBytesMax = 64 * 1024;
-/** What a connection's buffers begin with. */
+/** The initial size of a connection's buffers. */
 export const bufferBytes = 4 * 1024;
 /** The line before a chunk, with its extensions. */
 export const chunkLineBytesMax = 1024;
@@ -41,6 +41,6 @@ export const listenRetryMs = 1_000;
 export const statusWriters = 4;
 export const election = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 4_000 };
 
-/** Of the pod. Those for Gateways lie below the ones that the kernel gives to outgoing connections. */
+/** The ports of the controller's pod. Gateways get ports below those that the kernel gives to outgoing connections. */
 export const podPorts = { http: 10_080, https: 10_443, health: 10_254 };
 export const gatewayPorts = { first: 11_000, count: 9_000 };

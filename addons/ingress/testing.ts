@@ -50,7 +50,7 @@ export function planOf(ingresses: readonly Ingress[], lookup: Partial<GatewayLoo
   return plan;
 }
 
-/** What becomes of `host/path`: `service /path`, or our own status and Location. */
+/** Describes how `host/path` is routed: `service /path`, or the proxy's own status and Location. */
 export function outcome(site: Site | undefined, url: string, more: { fields?: Field[]; random?: number } = {}): string {
   if (site === undefined) return "not served";
   const [authority = ""] = url.split("/");

@@ -8,19 +8,19 @@ export const storeBytes = 1024 * mebibyte;
 export const segmentShare = 1 / 16;
 export const openSegmentsMax = 32;
 export const sweepMs = 60_000;
-/** Of indices, and of templates and policies. */
+/** The limit on the number of indices, and on that of templates and policies. */
 export const namesMax = 1_000;
-/** Of one index. Further ones are kept in their documents and cannot be searched. */
+/** An index has at most this many fields. Further ones are kept in their documents and cannot be searched. */
 export const fieldsMax = 1_000;
 export const fieldNameMax = 256;
-/** Of a longer word or keyword the index has the beginning. */
+/** Only this many characters of a word or keyword are indexed. */
 export const tokenLengthMax = 128;
-/** Of documents, queries and aggregations. */
+/** The deepest nesting of documents, queries and aggregations. */
 export const depthMax = 20;
 export const bulkBytesMax = 32 * mebibyte;
 export const bulkDocumentsMax = 100_000;
 export const documentLengthMax = mebibyte;
-/** Of every body but a bulk's. */
+/** The largest request body, except for bulk requests. */
 export const requestBytesMax = mebibyte;
 /** Under way at once, of searches and of the rest. */
 export const requestsMax = 32;
@@ -32,7 +32,7 @@ export const countedHits = 10_000;
 export const bucketsMax = 65_536;
 /** Buckets and distinct values that a search holds while it runs. */
 export const heldValuesMax = 250_000;
-/** Of the documents in the answer to one request. */
+/** The total size of the documents in one response. */
 export const answerLengthMax = 64 * mebibyte;
 export const searchesMax = 64;
 export const searchMs = 30_000;
@@ -45,7 +45,7 @@ export const page = { first: 256, max: 16_384 };
 
 /** A longer line is cut into several. */
 export const lineLengthMax = 64 * 1024;
-/** Of a line in JSON. */
+/** At most this many fields are taken from a line of JSON. */
 export const lineFieldsMax = 32;
 export const batchLengthMax = 512 * 1024;
 /** Below the 3 MiB that an API server passes on. Only characters that need escapes make a batch so large. */
@@ -57,11 +57,13 @@ export const retry = { initialMs: 200, maxMs: 5_000 };
 export const savePositionsMs = 2_000;
 /** One message of the forward protocol, also when unpacked. Fluentd's chunks in memory have 8 MiB. */
 export const forwardBytesMax = 16 * mebibyte;
-/** Of all connections' unfinished messages together. */
+/** The limit on the unfinished messages of all connections together. */
 export const forwardHeldBytesMax = 64 * mebibyte;
 export const forwardValuesMax = 2_000_000;
 export const forwardConnectionsMax = 256;
 export const forwardUnreadAcksMax = 50_000;
 export const handshakeMs = 10_000;
-/** Of what waits for the output. Beyond it nothing more is read: the lines wait in their nodes' files. */
+/**
+ * The limit on entries that wait for the output. Beyond it nothing more is read: the lines wait in their nodes' files.
+ */
 export const queueLengthMax = 4 * mebibyte;

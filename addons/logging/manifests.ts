@@ -72,7 +72,7 @@ function collectorObjects(): common.Manifest[] {
     startupProbe: { tcpSocket: { port: "forward" }, periodSeconds: 1, timeoutSeconds: 30, failureThreshold: 300 },
   }, [{ name: "data", emptyDir: {} }]);
   const template = {
-    // Its complaint about a line would be another line.
+    // The collector's own log is excluded, because its complaint about a line would be another line.
     metadata: { labels, annotations: { ...common.quietStartup, [excludeAnnotation]: "true" } },
     spec: { ...spec, priorityClassName: "system-node-critical", tolerations: [{ operator: "Exists" }] },
   };

@@ -1,14 +1,17 @@
 import { namespace } from "../common/manifests.ts";
 
 export const logsApi = { group: "logs.sauropod.dev", version: "v1", resource: "elasticsearch" };
-/** Of the rights that the store asks about. Not the API's group, in which every user may do everything. */
+/**
+ * The API group of the permissions that the store checks. It differs from the served group, in which every user may do
+ * everything.
+ */
 export const rightsGroup = "logstore.sauropod.dev";
 /** Where the API server passes Elasticsearch's API on to the store. */
 export const logsPath = `/apis/${logsApi.group}/${logsApi.version}/${logsApi.resource}`;
 
 export const logStore = {
   name: "log-store",
-  /** Of the Secret with its certificate, and of the host that this has to name. */
+  /** The name of the Secret with the store's certificate, and the host that the certificate has to name. */
   secret: "log-store-tls",
   host: `log-store.${namespace}.svc`,
   port: 9200,

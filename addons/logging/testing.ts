@@ -102,7 +102,7 @@ export function sampleDocuments(count: number, seed = 1) {
   }));
 }
 
-/** What our store assumes by itself. */
+/** The mappings that our store assumes by default. */
 export const sampleMappings = {
   properties: {
     level: { type: "keyword" },

@@ -33,7 +33,7 @@ export interface Span {
   readonly to: number;
 }
 
-/** What the collector sends on. */
+/** A log entry as the collector sends it. */
 export interface Entry {
   /** The same whenever the same line is sent, so that it is stored once. */
   readonly id: string;
@@ -41,16 +41,16 @@ export interface Entry {
   /** Within the millisecond. */
   readonly nanos: number;
   readonly text: string;
-  /** What the text says of itself, which a store's mapping may refuse. */
+  /** The fields parsed from the text, which a store's mapping may refuse. */
   readonly fields: Json;
   readonly origin: Origin;
   /** It was refused once, and is now its text alone. */
   readonly isPlain?: true;
 }
 
-/** What all entries of one container, or of one tag, have in common. */
+/** The fields that all entries of one container, or of one tag, share. */
 export interface Origin {
-  /** Of the index, which ends with the day. */
+  /** The beginning of the index's name, which ends with the day. */
   readonly prefix: string;
   readonly fields: Json;
   /** For Loki. */

@@ -5,11 +5,11 @@ import { apis } from "./core/apis.ts";
 
 const { manifest, namespace, rule } = common;
 
-/** What dashboards and scripts look for. */
+/** Dashboards and scripts look for this name. */
 const name = "metrics-server";
 
 export const metricsServer = {
-  /** Of the Secret with its certificate, and of the host that this has to name. */
+  /** The name of the Secret with the server's certificate, and the host that the certificate has to name. */
   secret: `${name}-tls`,
   host: `${name}.${namespace}.svc`,
   port: 4443,

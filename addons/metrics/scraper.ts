@@ -16,7 +16,7 @@ export interface ScraperOptions<State> {
 }
 
 export interface Scraper<State> {
-  /** Of those whose last answer was good: nothing is better than an old value to scale by. */
+  /** The states of the targets whose last scrape succeeded: no value is better to scale by than an old one. */
   readonly states: ReadonlyMap<string, State>;
   /** Asks it from now on, for as long as it has a URL. */
   follow(key: string): void;

@@ -15,7 +15,10 @@ import { startScraper } from "./scraper.ts";
 import type { MetricsView, UsageFunction } from "./types.ts";
 
 export interface MetricsConfig extends ExtensionOptions {
-  /** Who has signed the kubelets' certificates, and what they are shown: a certificate, or a token that is not "". */
+  /**
+   * The CA of the kubelets' certificates, and the credential that they are shown: a certificate, or a token that is not
+   * "".
+   */
   readonly kubelets: Partial<TlsIdentity> & { readonly token: () => string };
   readonly resolutionMs?: number | undefined;
   /** Where Heapster's model API is served as Heapster did it: without TLS, to everybody. */
@@ -73,7 +76,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
   });
   let simulated = { untilMs: -Infinity, meters: new Map<string, NodeMeters>() };
 
-  /** Of hollow nodes they are worked out when somebody asks: thousands of them cost nothing until then. */
+  /** The meters of hollow nodes are computed on request, so that thousands of them cost nothing until then. */
   function metersOf(node: string): NodeMeters | undefined {
     if (realNode(node) !== undefined) return kubelets.states.get(node);
     if (clock.monotonic() >= simulated.untilMs) {

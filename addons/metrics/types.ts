@@ -3,14 +3,14 @@ import type { History } from "./core/history.ts";
 import type { PodSeries } from "./core/pod_series.ts";
 import type { NodeMeters } from "./core/usage.ts";
 
-/** What answers are made of. */
+/** The data from which responses are built. */
 export interface MetricsView {
   nodes(): readonly Readonly<Node>[];
   /** @param namespace "": of all */
   pods(namespace: string): readonly Readonly<Pod>[];
   metersOf(node: string): NodeMeters | undefined;
   readonly history: Pick<History, "of">;
-  /** By the pod's uid. */
+  /** Each pod's own metrics, by its UID. */
   readonly series: ReadonlyMap<string, PodSeries>;
 }
 
@@ -27,8 +27,8 @@ export interface Question {
 }
 
 /**
- * What a pod on a hollow node uses now; undefined: what its annotations say. Of the pod it gets the metadata, the node's
- * name and the containers' names. `replicas` counts the running pods of its owner.
+ * Returns the current usage of a pod on a hollow node, or undefined to use its annotations. The pod has only its
+ * metadata, its node's name and its containers' names. `replicas` counts the running pods of its owner.
  */
 export type UsageFunction = (
   asked: { readonly pod: Readonly<Pod>; readonly nowMs: number; readonly replicas: number },

@@ -7,7 +7,10 @@ export function editable(object: unknown): Json {
   return { ...rest, metadata };
 }
 
-/** What replaces exactly `current`. Its status goes along: a kind without that subresource would lose it. */
+/**
+ * Builds the object that replaces exactly `current`. It keeps the status, which a kind without that subresource would
+ * lose.
+ */
 export function replacement(edited: unknown, current: Json): Json {
   const { metadata, ...rest } = record(edited);
   const resourceVersion = dig(current, "metadata", "resourceVersion");

@@ -1,4 +1,4 @@
-/** What keeps other sites away from the page. */
+/** The request headers by which requests from other sites are recognized and refused. */
 
 export interface Provenance {
   readonly host: string;
@@ -18,7 +18,10 @@ export function refusal({ host, origin }: Provenance, isLocal: boolean): string 
   return isOwn ? null : "The dashboard answers only its own page";
 }
 
-/** Of every answer. Styles may be inline because the editor and the terminal write their own; they can fetch nothing. */
+/**
+ * These headers go on every response. Styles may be inline because the editor and the terminal write their own; they
+ * can fetch nothing.
+ */
 export const guardHeaders = {
   "content-security-policy": "default-src 'none'; script-src 'self'; connect-src 'self'; img-src 'self'; " +
     "style-src 'self' 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",

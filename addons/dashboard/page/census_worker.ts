@@ -15,7 +15,7 @@ export interface CensusNews {
   readonly cells: readonly Cell[];
   /** Null: still loading; "": all is well. */
   readonly errors: Record<"nodes" | "pods", string | null>;
-  /** Of pods, in the last second. */
+  /** The number of pod changes in the last second. */
   readonly changesPerSecond: number;
 }
 

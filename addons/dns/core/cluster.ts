@@ -40,7 +40,7 @@ export type Outcome =
   | { readonly kind: "alias"; readonly alias: ResourceRecord; readonly target: Name }
   | { readonly kind: "nameError" };
 
-/** Of Kubernetes's DNS specification. */
+/** The version of Kubernetes's DNS specification that this server implements. */
 const schemaVersion = "1.1.0";
 const nameError: Outcome = { kind: "nameError" };
 const noData: Outcome = { kind: "found", answers: [], additionals: [] };
@@ -50,7 +50,7 @@ function found(answers: readonly (ResourceRecord | null)[], additionals: readonl
 }
 
 /**
- * What Kubernetes's DNS specification says of a name in the cluster's domain.
+ * Answers a question about a name in the cluster's domain, as Kubernetes's DNS specification says.
  * @param own what of the name stands before `zone`
  */
 export function answerCluster(
@@ -211,7 +211,7 @@ export function clusterAddresses({ spec }: Readonly<Service>): readonly string[]
   return all.filter((address) => address !== "None" && address !== "");
 }
 
-/** Who has an address: Services by their ClusterIP, endpoints by the name that they have in each Service. */
+/** Answers a reverse lookup: a ClusterIP with its Service, and an endpoint's address with its name in each Service. */
 export function answerReverse(question: Question, zone: Name, view: ClusterView, options: ClusterOptions): Outcome {
   const { name } = question;
   const address = reverseKey(name);

@@ -8,7 +8,7 @@ import { type Name, nameKey } from "./names.ts";
 import { readRewrite } from "./rewrite.ts";
 import type { ClusterSettings, Fallthrough, HostsSettings, ServerBlock, Settings } from "./settings.ts";
 
-/** What each directive of a server block may be, for the message that refuses others. */
+/** The supported directives of a server block, for the message that refuses others. */
 const known =
   "errors, log, health, ready, kubernetes, prometheus, forward, cache, loop, reload, loadbalance, hosts, rewrite";
 

@@ -15,7 +15,7 @@ export interface Block {
   readonly line: number;
 }
 
-/** What cannot be served, and where it is written. */
+/** A Corefile that cannot be served, with the line of the problem. */
 export class CorefileError extends Error {
   override readonly name = "CorefileError";
   constructor(line: number, message: string) {

@@ -2,7 +2,7 @@ import { goDurationMs } from "../../../base/go_duration.ts";
 import { CorefileError, type Directive } from "./corefile.ts";
 import { type Name, parseName } from "./names.ts";
 
-/** What stands behind the names of directives and options. All throw {@linkcode CorefileError}. */
+/** These functions parse the arguments of directives and options. All throw {@linkcode CorefileError}. */
 
 /** @param text as the user wrote it, for the message */
 export function readZone(zone: string, line: number, text = zone): Name {

@@ -4,7 +4,7 @@ import { addressKey } from "./addresses.ts";
 
 /** One address behind a Service that is ready. */
 export interface Endpoint {
-  /** Its label before the Service's name. */
+  /** The DNS label that precedes the Service's name. */
   readonly name: string;
   /** The cluster that it was imported from, or "". */
   readonly cluster: string;
@@ -17,7 +17,8 @@ export interface Endpoint {
 const maxLabel = 63;
 
 /**
- * Those that may be asked. The controller calls endpoints of a Service with `publishNotReadyAddresses` ready.
+ * Returns the ready endpoints. The controller marks all endpoints of a Service with `publishNotReadyAddresses` as
+ * ready.
  * @param byPodName what has no hostname is called as its pod, not by its address
  */
 export function endpointsOf(slices: readonly Readonly<EndpointSlice>[], byPodName: boolean): Endpoint[] {

@@ -13,7 +13,7 @@ export function nameBytes(name: Name): number {
   return name.reduce((sum, label) => sum + 1 + label.length, 1);
 }
 
-/** Of text as people write it, with or without the last dot; null: that is no name. */
+/** Parses a name with or without its last dot, and returns null if the text is no valid name. */
 export function parseName(text: string): Name | null {
   const trimmed = text.endsWith(".") ? text.slice(0, -1) : text;
   if (trimmed === "") return text === "" ? null : [];
@@ -49,14 +49,14 @@ export function lowerLabel(label: string): string {
   return label === label.toLowerCase() ? label : label.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }
 
-/** What of `name` stands before `zone`; null: it lies elsewhere. */
+/** Returns the labels of `name` that precede `zone`, or null if it lies outside the zone. */
 export function withinZone(name: Name, zone: Name): Name | null {
   const own = name.length - zone.length;
   if (own < 0) return null;
   return zone.every((label, i) => label.toLowerCase() === name[own + i]?.toLowerCase()) ? name.slice(0, own) : null;
 }
 
-/** Of the zones that `name` lies in the longest; null: in none. */
+/** Returns the longest of the zones that contain `name`, or null if none does. */
 export function closestZone<T extends { readonly zone: Name }>(name: Name, zones: readonly T[]): T | null {
   let closest: T | null = null;
   for (const each of zones) {

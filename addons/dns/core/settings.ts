@@ -1,6 +1,6 @@
 import type { Name } from "./names.ts";
 
-/** What a Corefile comes to. */
+/** The settings that a Corefile describes. */
 export interface Settings {
   readonly blocks: readonly ServerBlock[];
   /** Where `/health` is answered; null: nowhere. */
@@ -32,7 +32,10 @@ export type Fallthrough = readonly Name[] | null;
 
 export interface ClusterSettings {
   readonly zones: readonly Name[];
-  /** Those of `zones` that have imported Services. Empty: `clusterset.local` has them, while there are any. */
+  /**
+   * The subset of `zones` that serves imported Services. If it is empty, `clusterset.local` serves them while there are
+   * any.
+   */
   readonly clusterSetZones: readonly Name[];
   readonly pods: "disabled" | "insecure" | "verified";
   readonly ttlSeconds: number;

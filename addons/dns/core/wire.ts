@@ -2,7 +2,7 @@ import type { Edns, Message, Question, ResourceRecord } from "./message.ts";
 import { recordTypes } from "./message.ts";
 import { lowerLabel, maxLabelBytes, maxNameBytes, type Name, nameBytes } from "./names.ts";
 
-/** What is no DNS message, in words. */
+/** The bytes are not a valid DNS message. */
 export class MessageError extends Error {
   override readonly name = "MessageError";
 }

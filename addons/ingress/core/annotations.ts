@@ -9,7 +9,10 @@ const prefix = "nginx.ingress.kubernetes.io/";
 const guards =
   /^(auth-|(white|allow|deny)list-source-range$|enable-modsecurity$|proxy-ssl-|ssl-passthrough$)|-snippet$/;
 
-/** What ingress-nginx's annotations on an Ingress ask for. @param warn of each that is unknown or has a wrong value */
+/**
+ * Reads the settings that ingress-nginx's annotations give an Ingress.
+ * @param warn of each that is unknown or has a wrong value
+ */
 export function readAnnotations(
   all: Readonly<Record<string, string>>,
   warn: (reason: string, message: string) => void,

@@ -1,7 +1,7 @@
 /** Values by host name, by wildcard (`*.example.org`), and for every host (""). */
 export type ByHost<T> = ReadonlyMap<string, T>;
 
-/** What a wildcard stands for: one label in Ingresses and certificates, any number in the Gateway API. */
+/** A wildcard matches one label in Ingresses and certificates, and any number in the Gateway API. */
 export type Wildcards = "oneLabel" | "anyLabels";
 
 /** The first result of `pick` among the entries that cover a host, the most specific first. */

@@ -29,7 +29,7 @@ export interface IngressObjects {
 
 export const defaultClassAnnotation = "ingressclass.kubernetes.io/is-default-class";
 
-/** What the Ingresses so far have asked for, by host. */
+/** The rules and certificates of the Ingresses read so far, by host. */
 interface Gathered {
   readonly plain: Map<string, Rule[]>;
   readonly secure: Map<string, Rule[]>;
@@ -47,7 +47,7 @@ const toTls: Filter = { type: "redirect", status: 308, scheme: "https" };
 /** Adds the two sites that all Ingresses of our classes share. What is wrong with one never touches another. */
 export function planIngresses(objects: IngressObjects, lookup: Lookup, plan: Plan): void {
   const classes = new Map(objects.classes.map((each) => [each.metadata?.name, each]));
-  // Of several the newest, as upstream's admission plug-in has it.
+  // The newest of several default classes wins, as in upstream's admission plug-in.
   const usual = oldestFirst(objects.classes).findLast((it) =>
     it.metadata?.annotations?.[defaultClassAnnotation] === "true"
   );

@@ -33,7 +33,7 @@ export class HttpError extends Error {
   }
 }
 
-/** What says where a message goes and ends, or is about its connection (RFC 9110 7.6.1). */
+/** These header fields route or frame a message, or concern only its connection (RFC 9110 7.6.1). */
 export const hopFields: ReadonlySet<string> = new Set([
   "connection",
   "content-length",

@@ -26,7 +26,7 @@ export function isAmbiguous(path: string): boolean {
     /(?:\/|\\|%2F|%5C)\.\.(?:$|[/\\;]|%2F|%5C)/.test(normalPath(path)));
 }
 
-/** What a manifest says, as a request line would have it. */
+/** Percent-encodes a manifest's path as a request line would have it. */
 export function escaped(text: string): string {
   const hex = (byte: number) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
   return text.replace(/[^!-~]+/g, (run) => Array.from(utf8(run), hex).join(""));

@@ -7,7 +7,7 @@ import { type Rule, type Source, UnsupportedError } from "./rule.ts";
 import { RuleTable } from "./rule_table.ts";
 import type { Certificate, Site } from "./site.ts";
 
-/** What Ingresses and Gateways are planned from, and into. */
+/** This module defines the input and the result of planning Ingresses and Gateways. */
 
 /** In IngressClasses and GatewayClasses. */
 export const controllerName = "sauropod.dev/ingress";
@@ -15,7 +15,7 @@ export const controllerName = "sauropod.dev/ingress";
 /** Keys are `namespace/name`. */
 export interface Lookup {
   service(key: string): Readonly<Service> | undefined;
-  /** Of a Secret; a text says why it has none. */
+  /** Returns a Secret's certificate, or a text that says why it has none. */
   certificate(key: string): Certificate | string;
   namespaceLabels(name: string): Labels | undefined;
   /** @throws SyntaxError */
@@ -35,11 +35,11 @@ export interface Warning {
 export type StatusChange = (status: unknown, nowMs: number) => unknown;
 
 export interface Plan {
-  /** By the pod's port. */
+  /** The site at each of the pod's ports. */
   readonly sites: Map<number, Site>;
-  /** By the object's uid. */
+  /** The status to write for each object, by its UID. */
   readonly statuses: Map<string, StatusChange>;
-  /** Of Gateways, by name. */
+  /** The Services of Gateways, by name. */
   readonly services: Map<string, Service>;
   readonly warnings: Warning[];
 }
@@ -102,7 +102,7 @@ export function speaksHttp2({ appProtocol }: ServicePort): boolean {
 /** @param of what of a text it has to match @throws UnsupportedError */
 export function compile(lookup: Lookup, expression: string, of: "start" | "whole"): RegExp {
   try {
-    // By itself first: `a)|(b` is an expression only within our brackets.
+    // The expression is compiled alone first, because `a)|(b` would be valid within our brackets.
     lookup.compile(expression);
     return lookup.compile(`^(?:${expression})${of === "whole" ? "$" : ""}`);
   } catch (error) {

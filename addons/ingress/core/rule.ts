@@ -1,6 +1,6 @@
 import type { Field } from "./message.ts";
 
-/** What a path of an Ingress and a match of a route both become. */
+/** The common form of an Ingress's path and a route's match. */
 export interface Rule {
   readonly source: Source;
   readonly match: Match;
@@ -23,7 +23,7 @@ export type PathMatch =
   /** A prefix is of whole segments, and has no slash at its end: that of all paths is "". */
   | { readonly type: "exact" | "prefix"; readonly value: string }
   | { readonly type: "pattern"; readonly value: string; readonly pattern: RegExp }
-  /** What nothing else of its host takes. */
+  /** Matches the requests that no other rule of the host matches. */
   | { readonly type: "rest"; readonly value: "" };
 
 export interface Match {

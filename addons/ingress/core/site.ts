@@ -26,7 +26,7 @@ export interface Certificate {
 
 export interface Client {
   readonly address: string;
-  /** What it asked for in the TLS handshake, or "". */
+  /** The server name of the client's TLS handshake, or "". */
   readonly serverName: string;
 }
 
@@ -38,7 +38,7 @@ export interface Forward {
   readonly responseChanges: readonly HeaderChange[];
 }
 
-/** What we answer ourselves. */
+/** A response that the proxy gives itself, without a backend. */
 export interface Reply {
   readonly rule?: Rule;
   readonly status: number;
@@ -59,7 +59,10 @@ export function certificateFor({ certificates, wildcards }: Site, serverName: st
   );
 }
 
-/** What becomes of a request. @param random gives numbers in [0, 1) */
+/**
+ * Decides whether a request is forwarded to a backend or answered by the proxy.
+ * @param random gives numbers in [0, 1)
+ */
 export function decide(site: Site, head: RequestHead, client: Client, random: () => number): Forward | Reply {
   const mark = head.target.indexOf("?");
   const written = mark < 0 ? head.target : head.target.slice(0, mark);

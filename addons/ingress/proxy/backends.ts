@@ -34,7 +34,7 @@ const idempotent: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS", "TRAC
 
 /** Takes requests to the pods of Services. */
 export class Backends {
-  /** By Service; only of those that were asked for and have endpoints. */
+  /** The endpoint groups of each Service that has been requested and has endpoints. */
   readonly #groups = new Map<string, Group[]>();
   readonly #deps: BackendDeps;
   readonly #watchdog: Watchdog;

@@ -20,7 +20,7 @@ export interface ProxyResponse {
   readonly tunnel?: ByteConnection;
 }
 
-/** What a client's connection is served by. */
+/** The handler and the settings that serve a client's connection. */
 export interface Serving {
   /** Never rejects for anything that a client or a backend does. */
   handle(head: RequestHead, body: Body, call: Call): Promise<ProxyResponse>;

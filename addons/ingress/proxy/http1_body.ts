@@ -14,7 +14,7 @@ export class Http1Body implements BodyStream {
   onComplete: () => void = () => {};
   readonly #wire: Wire;
   readonly #isChunked: boolean;
-  /** Of the body, or of the chunk. */
+  /** The bytes that remain of the body, or of the current chunk. */
   #left: number;
   #hadChunk = false;
 

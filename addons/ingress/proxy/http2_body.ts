@@ -5,7 +5,7 @@ import { bufferBytes } from "../limits.ts";
 import type { Body, BodyStream, Call } from "./call.ts";
 import type { Wire } from "./wire.ts";
 
-/** What is the same at both ends of HTTP/2. */
+/** Sets up the part of an HTTP/2 connection that client and server share. */
 
 export function http2Over(wire: Wire, options: Omit<Http2Options, "write" | "end">): Http2Connection {
   return new Http2Connection({ ...options, write: (bytes) => wire.connection.write(bytes), end: () => wire.close() });
@@ -39,7 +39,7 @@ export function isEmpty(body: Body): boolean {
   return body instanceof Uint8Array && body.length === 0;
 }
 
-/** What follows a stream's head. The peer's window opens as it is read, which bounds what waits here. */
+/** The body of an HTTP/2 stream. The peer's window opens as it is read, which bounds the buffered bytes. */
 export class Http2Body implements BodyStream {
   trailers: readonly Field[] = [];
   readonly #stream: Http2Stream;

@@ -67,7 +67,10 @@ export class Http1Pool {
     }
   }
 
-  /** Whatever a backend does with an idle connection ends it: bytes that nobody asked for must reach no client. */
+  /**
+   * Keeps a connection for reuse. Any activity of the backend on it closes it, so that unsolicited bytes reach no
+   * client.
+   */
   #keep(wire: Wire): void {
     while (this.#idle[0]?.isClosed) this.#idle.shift();
     this.#idle.push(wire);

@@ -2,7 +2,7 @@ import type { Platform, Timer } from "../../../platform/mod.ts";
 import { sweepMs } from "../limits.ts";
 
 export interface Watched {
-  /** By the watchdog's own time. */
+  /** The deadline on the watchdog's own clock. */
   readonly deadline: number;
   expire(): void;
 }
@@ -16,7 +16,8 @@ export class Watchdog {
 
   constructor({ clock, timers }: Pick<Platform, "clock" | "timers">) {
     const sweep = () => {
-      // By the time that was due: after a long pause, what has arrived meanwhile is read first.
+      // Deadlines are compared with the time that was due, so that after a long pause the bytes that arrived meanwhile
+      // are read first.
       for (const each of this.watched) if (each.deadline <= this.now) each.expire();
       this.now = clock.monotonic() + sweepMs;
       this.#timer = timers.schedule(sweepMs, sweep);

@@ -14,7 +14,7 @@ export class Wire {
   #out = new Uint8Array(bufferBytes);
   #start = 0;
   #end = 0;
-  /** Of what is buffered, so many bytes hold no end: a head that comes byte by byte is searched once. */
+  /** This many buffered bytes are known to hold no terminator, so a head that comes byte by byte is searched once. */
   #searched = 0;
   #filling: Promise<boolean> | null = null;
 

@@ -10,7 +10,7 @@ import { openPositions, type Positions } from "./positions.ts";
 import { type Output, Shipper } from "./shipper.ts";
 
 export interface CollectorConfig {
-  /** Whose pods it reads; "": every node's. */
+  /** The node whose pods the collector reads, or "" for every node. */
   readonly node: string;
   readonly directory: string;
   readonly output: Output;
@@ -75,7 +75,7 @@ export function startCollector(config: CollectorConfig, deps: CollectorDeps): Co
       pods.stop();
       timer?.cancel();
       await listener?.close();
-      // What was forwarded without asking for an acknowledgement is nowhere else.
+      // The queue is drained first, since entries that were forwarded without an acknowledgement exist nowhere else.
       const patience = deps.timers.schedule(limits.drainMs, () => stopping.abort());
       await shipper.idle();
       patience.cancel();

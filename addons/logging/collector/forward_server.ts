@@ -14,7 +14,10 @@ export interface ForwardOptions {
   readonly sharedKey: string;
 }
 
-/** Of several members too, which Fluentd sends and the web's DecompressionStream refuses. Throws beyond `maxBytes`. */
+/**
+ * Decompresses gzip of several members too, which Fluentd sends and DecompressionStream refuses. Throws beyond
+ * `maxBytes`.
+ */
 export type Gunzip = (bytes: Uint8Array, maxBytes: number) => Uint8Array;
 
 type Deps = Pick<Platform, "clock" | "timers" | "random" | "network" | "log"> & {

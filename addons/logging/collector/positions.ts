@@ -4,14 +4,14 @@ import { DiskError, type Platform } from "../../../platform/mod.ts";
 
 /** Up to where a container's log is stored. */
 export interface Position {
-  /** Of the last line. */
+  /** The time of the last line that was read. */
   readonly timeMs: number;
   /** The restart count of the run that was being read. */
   readonly run: number;
 }
 
 export interface Positions {
-  /** By the pod's uid and the container's name. */
+  /** The position in each container's log, by the pod's UID and the container's name. */
   readonly known: Map<string, Position>;
   save(): Promise<void>;
 }

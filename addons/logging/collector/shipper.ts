@@ -20,7 +20,7 @@ interface Batch {
   length: number;
 }
 
-/** What an entry takes in a request beside its text and its origin. */
+/** The bytes that an entry adds to a request beside its text and its origin. */
 const overhead = 160;
 
 /** Sends entries in order, one batch at a time, each until it is taken. What comes meanwhile is the next batch. */

@@ -204,7 +204,7 @@ function dateHistogram(given: Json, bucket: () => Bucket, { nowMs }: Context): B
       result() {
         const ends = least > 0 ? [] : [...buckets.keys(), ...bounds].sort(compareValues);
         for (let key = ends[0] ?? 1; key <= (ends.at(-1) ?? 0); key = around(key).to + 1) {
-          // Its result is counted against the bound, which ends a loop over years of milliseconds.
+          // Each result counts against the limit of buckets, which ends a loop over years of milliseconds.
           buckets.getOrInsertComputed(key, bucket).result();
         }
         const shown = [...buckets].filter(([, { count }]) => count >= least).sort(([a], [b]) => a - b);

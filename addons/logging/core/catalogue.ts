@@ -13,13 +13,13 @@ export interface Index {
   /** Names its files, and is never used again. */
   readonly number: number;
   readonly fields: Fields;
-  /** Its `index.lifecycle.name`, or "". */
+  /** The index's `index.lifecycle.name`, or "". */
   readonly policy: string;
   /** Made by a write: it goes with its last line. */
   readonly isImplicit: boolean;
 }
 
-/** By their paths in the API. */
+/** The kinds of settings are named after their paths in the API. */
 export type SettingsKind = "_index_template" | "_template" | "_ilm/policy";
 
 export interface Catalogue {

@@ -5,7 +5,9 @@ import { crc32c } from "../../../base/crc32c.ts";
 import { lineFieldsMax, lineLengthMax } from "../limits.ts";
 import type { Entry, Origin } from "../types.ts";
 
-/** By the names that Fluent Bit and Fluentd give them, which people's searches and dashboards have. */
+/**
+ * The fields have the names that Fluent Bit and Fluentd give them, since people's searches and dashboards use those.
+ */
 export function originOf({ metadata, spec }: Readonly<Pod>, container: { name: string; image?: string }): Origin {
   const { namespace = "", name = "", uid, labels = {} } = metadata ?? {};
   const node = spec?.nodeName ?? "";
@@ -35,7 +37,7 @@ export class ContainerLog {
   readonly #origin: Origin;
   readonly #idStart: string;
   #held = "";
-  /** What is held continues a line that was too long. */
+  /** Whether the buffered text continues a line that was too long. */
   #goesOn = false;
   #stamp = "";
   #secondMs = NaN;

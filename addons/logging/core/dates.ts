@@ -12,9 +12,9 @@ const formats = /^(epoch_(millis|second)|(strict_)?date(_optional_time(_nanos)?|
 
 export interface DateOptions {
   readonly zone: string;
-  /** What a number counts. */
+  /** The unit of a date that is given as a number, in milliseconds. */
   readonly numberMs: number;
-  /** What is left unsaid is the last of its kind, as `lte` and `gt` want it. */
+  /** Whether missing parts of a date take their highest value, as `lte` and `gt` need. */
   readonly roundsUp: boolean;
 }
 

@@ -7,7 +7,7 @@ import { arrivalField, isString, timeField, valueOf } from "./fields.ts";
 import { everything, type Filter, filterOf, nothing } from "./filter.ts";
 import { tokenOf, unescaped, wildcard, wordsOf } from "./words.ts";
 
-/** What can be asked of one field. */
+/** This module builds the filters on a single field. */
 
 export interface Scope {
   readonly fields: Fields;
@@ -25,7 +25,7 @@ export function term(field: Field, text: string, scope: Scope): Filter {
   if (isIndexed(field, scope)) {
     return filterOf(test, `"${tokenOf(field, String(wanted))}"`, text.length < tokenLengthMax);
   }
-  // Of `NAME.keyword` the index has the words.
+  // The full-text index has the words of `NAME.keyword`, and narrows the search.
   const words = field.id < 0 ? nothing : phrase(field, text, false, scope);
   return words === nothing ? filterOf(test) : filterOf(test, words.match);
 }

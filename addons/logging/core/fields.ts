@@ -117,7 +117,7 @@ export function indexDocument(source: string, fields: Map<string, Field>, nowMs:
 }
 
 function guessType(name: string, value: Scalar | undefined): FieldType {
-  // Whatever their first value is: a line that was refused comes again with only these.
+  // These fields are keywords whatever their first value is, because a refused line is sent again with only them.
   if (/^(kubernetes\.|(level|tag|stream)$)/.test(name)) return "keyword";
   if (name === "message" || typeof value === "string") return "text";
   // Not long: a first 0 would cut the fraction off all that follow.

@@ -12,13 +12,13 @@ export interface ForwardMessage {
   /** Pairs of a time and a record; in the packed modes their bytes. */
   readonly events: readonly unknown[] | Uint8Array;
   readonly isCompressed: boolean;
-  /** What its sender wants acknowledged, or "". */
+  /** The chunk ID that the sender wants acknowledged, or "". */
   readonly chunk: string;
 }
 
 const nameLengthMax = 256;
 
-/** Of any of the four modes. Null: a heartbeat. @throws ForwardError */
+/** Reads a message in any of the four modes of the protocol, and returns null for a heartbeat. @throws ForwardError */
 export function readMessage(value: unknown): ForwardMessage | null {
   if (value === null) return null;
   const [tag, second, third, fourth] = items(value);

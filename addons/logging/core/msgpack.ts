@@ -54,7 +54,7 @@ function headAt(bytes: Uint8Array, at: number): Head | null {
 export class ValueSplitter {
   #buffer = new Uint8Array(0);
   #length = 0;
-  /** Of the next head, which may lie beyond what has come. */
+  /** The offset of the next value's header, which may lie beyond the bytes received. */
   #at = 0;
   #missing = 1;
 
@@ -157,7 +157,7 @@ export function decodeValues(bytes: Uint8Array): unknown[] {
   return values;
 }
 
-/** What a server says: its lists and maps have fewer than 16 entries, and its texts fewer than 65,536 bytes. */
+/** A server's reply. Its lists and maps have fewer than 16 entries, and its texts fewer than 65,536 bytes. */
 export type Reply = string | boolean | Reply[] | { [key: string]: Reply };
 
 export function encodeReply(reply: Reply): Uint8Array {

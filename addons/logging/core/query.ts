@@ -8,7 +8,10 @@ import { allOf, anyOf, everything, type Filter, not, nothing, shallow } from "./
 import { type Clause, type Expression, parseQueryString } from "./query_string.ts";
 import { wildcard, wordsOf } from "./words.ts";
 
-/** What a query of Elasticsearch's DSL means in an index. Nothing is scored, so boosts are passed over. @throws Refusal */
+/**
+ * Compiles a query of Elasticsearch's DSL to a filter on one index. Nothing is scored, so boosts are ignored.
+ * @throws Refusal
+ */
 export function compileQuery(query: unknown, fields: Fields, nowMs: number): Filter {
   let clauses = 0;
   function spend(more: number): void {

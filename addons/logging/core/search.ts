@@ -39,7 +39,7 @@ export class Search {
   readonly #countsTo: number;
   readonly #aggregator: Aggregator | null;
   #best: Hit[] = [];
-  /** Of a full window, when that was last sorted. */
+  /** The last hit of the full window, as of its last sorting. */
   #worst: Hit | undefined;
   #total = 0;
 
@@ -143,7 +143,7 @@ function readAfter(values: readonly unknown[], keys: readonly SortKey[], nowMs: 
   });
 }
 
-/** Of several values the one that comes first. */
+/** Returns the value that a line is sorted by: among several, the one that sorts first. */
 function rankOf(line: Line, { name, sign }: SortKey): Value | null {
   const field = wholeField(line.fields, name);
   const values = field === undefined ? [] : line.values(field);

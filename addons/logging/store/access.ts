@@ -15,7 +15,7 @@ const asked = {
 };
 
 /**
- * Whoever may read a namespace's logs with kubectl may read its stored lines.
+ * A user who may read a namespace's logs with kubectl may also read its stored lines.
  * @param namespaces those that have lines @return what the request may read @throws Refusal, ApiError
  */
 export async function authorize(right: Right, demand: Demand, namespaces: () => Iterable<string>): Promise<Readable> {

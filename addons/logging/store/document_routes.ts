@@ -74,7 +74,7 @@ async function search(call: Call): Promise<object> {
 async function count(call: Call): Promise<object> {
   const request = { ...requestOf(call), size: 0, track_total_hits: true };
   const { hits, _shards, timed_out } = await call.reader.search(indicesOf(call), request);
-  // Its answer has no place to say that it is only a part.
+  // The response to a count has no field that could say that it is partial.
   if (timed_out) throw new Refusal(504, "timeout_exception", "not all lines were counted in time");
   return { count: hits.total?.value, _shards };
 }

@@ -25,7 +25,7 @@ export const indexRoutes: readonly Route[] = [
     "greet",
     () => ({ cluster_name: "sauropod", status: "green", timed_out: false, number_of_nodes: 1 }),
   ),
-  // What was acknowledged is on the disk and can be found.
+  // Acknowledged lines are already on the disk and searchable, so there is nothing to do.
   route("GET POST", "/INDEX?/_(refresh|flush)", "greet", () => ({ _shards: oneShard })),
   route("GET", "/_cat/indices/INDEX?", "inspect", listIndices),
   route("GET POST", "/INDEX?/_field_caps", "inspect", fieldCapabilities),

@@ -79,7 +79,7 @@ export class Reader {
       _shards: { ...oneShard, skipped: 0 },
       hits: { total, max_score: shown.length === 0 ? null : score, hits: shown },
       aggregations,
-      // Ours: who follows the log goes on from here.
+      // This field is our addition: a client that follows the log continues from here.
       max_seq_no: this.#lastArrival,
     };
   }

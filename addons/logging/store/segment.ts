@@ -35,13 +35,13 @@ export interface LinePosition {
   readonly arrival: number;
 }
 
-/** What is known of a segment without opening it. */
+/** The facts about a segment that are known without opening it. */
 interface Summary {
   readonly lines: number;
   readonly bytes: number;
   readonly time: Span;
   readonly arrivals: Span;
-  /** By the store's clock, since a line may claim any time. */
+  /** The times of writing on the store's clock, since a line may claim any time. */
   readonly written: Span;
 }
 
@@ -96,7 +96,7 @@ export class Segment {
     return this.#files.get(this.path);
   }
 
-  /** Of a file that is there. It has no tables if its first write did not end. */
+  /** Loads the summary of an existing file, which has no tables if its first write did not finish. */
   load(): void {
     if (this.#database.rows("SELECT 1 FROM sqlite_schema").length === 0) return;
     for (const { json } of this.#database.rows<{ json: string }>("SELECT json FROM summary")) {
@@ -152,7 +152,7 @@ export class Segment {
     this.#namespaces = undefined;
   }
 
-  /** Those of the ids that it has. @param ids a list in JSON */
+  /** Returns those of the IDs that this segment has. @param ids a list in JSON */
   knownIds(ids: string): string[] {
     const sql = "SELECT lines.id AS id FROM json_each(?) CROSS JOIN lines ON lines.id = value";
     return this.#database.rows<{ id: string }>(sql, ids).map(({ id }) => id);
@@ -179,14 +179,14 @@ export class Segment {
       .map(({ term }) => term.slice(start.length)).filter((name) => /^[a-z0-9-]{1,63}$/.test(name));
   }
 
-  /** What the index finds for a filter, piece by piece; null: its spans have nothing here. */
+  /** Returns a cursor over the index's matches for a filter, or null if the filter's ranges miss this segment. */
   cursor(filter: Filter, direction: 1 | -1): Cursor | null {
     const arrivals = overlap(filter.arrivals, this.summary.arrivals);
     let time = overlap(filter.time, this.summary.time);
     if (arrivals.from > arrivals.to || time.from > time.to) return null;
     const slots = [arrivals.from - this.firstArrival, arrivals.to - this.firstArrival];
     if (!covers({ ...arrivals, to: Infinity }, this.summary.arrivals)) {
-      // Who follows the log asks for the last few lines again and again.
+      // A client that follows the log asks for the last few lines again and again, so the time range is narrowed.
       time = overlap(time, {
         from: this.#number("SELECT min(time) AS n FROM lines WHERE slot BETWEEN ? AND ?", ...slots),
         to: time.to,

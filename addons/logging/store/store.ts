@@ -21,7 +21,7 @@ import { ClockSteps } from "../../../platform/clock_steps.ts";
 export interface StoreOptions {
   readonly directory: string;
   readonly maxBytes: number;
-  /** Of indices without a policy. */
+  /** The retention of indices without a policy. */
   readonly retentionMs: number;
 }
 
@@ -42,7 +42,7 @@ export class LogStore {
   readonly #files: OpenFiles;
   readonly #lock: DiskLock;
   #catalogue = readCatalogue(null);
-  /** By their first arrival. None is empty. */
+  /** The segments, ordered by their first arrival. None is empty. */
   #segments: Segment[] = [];
   readonly #mutex = new Mutex();
   #isClosed = false;
@@ -82,7 +82,7 @@ export class LogStore {
     return new Set(this.#segments.flatMap((each) => each.namespaces()));
   }
 
-  /** What has an arrival is on the disk, and is found from now on. */
+  /** Writes documents. Each that gets an arrival number is on the disk and searchable from then on. */
   write(writes: readonly Write[]): Promise<Map<Write, Outcome>> {
     return this.#exclusively(async () => {
       const outcomes = new Map<Write, Outcome>();

@@ -11,7 +11,7 @@ interface Track {
   readonly memoryBytes: Float32Array;
 }
 
-/** What nodes and pods have used, also those that are gone. Keys are a node's name, or a pod's `namespace/name`. */
+/** The past usage of nodes and pods, also of deleted ones. Keys are a node's name, or a pod's `namespace/name`. */
 export class History {
   /** The one that was written longest ago comes first. */
   readonly #tracks = new Map<string, Track>();

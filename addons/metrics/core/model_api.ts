@@ -13,7 +13,7 @@ const metrics = new Map<string, (usage: Usage) => number>([
   ["memory/working_set", ({ memoryBytes }) => memoryBytes],
 ]);
 
-/** What of metrics.k8s.io a path shows, and so who may ask for it. */
+/** Returns the resource of metrics.k8s.io that a path shows, which decides who may request it. */
 export function modelScope(path: string): { resource: string; namespace: string } {
   const [kind, namespace = ""] = partsOf(path);
   return kind === "namespaces" ? { resource: "pods", namespace } : { resource: "nodes", namespace: "" };
@@ -45,7 +45,7 @@ export function answerModel(
   ]).get(shape);
   if (names !== undefined) return [...new Set(names())].sort();
 
-  /** What has no history, a container or anything simulated, has its present. */
+  /** Containers and simulated objects have no history, and get their present usage alone. */
   function track(key: string, now: Usage | undefined): Usage[] {
     return [...view.history.of(key, nowMs).filter(({ atMs }) => atMs < nowMs), ...now ? [{ ...now, atMs: nowMs }] : []];
   }

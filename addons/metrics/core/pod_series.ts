@@ -10,7 +10,7 @@ export interface Series {
   readonly windowMs: number;
 }
 
-/** What a pod says of itself: by metric, then by labels. A counter is known by its name without `_total`. */
+/** A pod's own metrics, by name and then by labels. A counter is known by its name without `_total`. */
 export type PodSeries = ReadonlyMap<string, ReadonlyMap<string, Series>>;
 
 /** Where a pod's annotations say that its metrics are; null: nowhere. */

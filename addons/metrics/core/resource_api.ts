@@ -19,7 +19,7 @@ export const usageResources = [
 interface Measured {
   readonly of: KubeObject;
   readonly total: Usage;
-  /** What only its kind has. */
+  /** The fields that are specific to the object's kind. */
   readonly fields: object;
 }
 
@@ -57,10 +57,10 @@ function ofPod(pod: Readonly<Pod>, view: MetricsView): Measured[] {
   return total === undefined ? [] : [{ of: pod, total, fields: { containers } }];
 }
 
-/** Ours, and so not in the group's discovery. */
+/** Serves usage history. The route is our addition, and so not in the group's discovery. */
 function answerHistory(question: Question, view: MetricsView, nowMs: number): object {
   const { namespace, name } = question;
-  // Whoever may read nodes must not get a pod by `namespace%2Fname`.
+  // A user who may read nodes must not get a pod by `namespace%2Fname`.
   const points = name.includes("/") ? [] : view.history.of(namespace === "" ? name : `${namespace}/${name}`, nowMs);
   if (points.length === 0) throw notFound(question, name);
   return { points: points.map((each) => ({ timestamp: formatTime(each.atMs), usage: quantities(each) })) };

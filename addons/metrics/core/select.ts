@@ -4,7 +4,10 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { badRequest } from "../../../api/status.ts";
 import type { Question } from "../types.ts";
 
-/** Those that a question names or selects, by namespace and name. @throws SelectorError, ApiError */
+/**
+ * Returns the objects that a request names or selects, sorted by namespace and name.
+ * @throws SelectorError, ApiError
+ */
 export function select<T extends KubeObject>(objects: readonly T[], { name, query }: Question): T[] {
   if (name !== "") return objects.filter(({ metadata }) => metadata?.name === name);
   const labels = parseSelector(query.labelSelector ?? "");

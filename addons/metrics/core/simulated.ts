@@ -5,7 +5,7 @@ import { resolutionMs, simulatedAmountMax } from "../limits.ts";
 import type { UsageFunction } from "../types.ts";
 import type { Meter, NodeMeters } from "./usage.ts";
 
-/** What simulated pods use is what their annotations say, so that autoscaling can be played through without load. */
+/** Simulated pods use what these annotations say, so that autoscaling can be tried without load. */
 
 /** Followed by `cpu` or `memory`: what each pod uses, and what all pods of one owner share evenly on top of that. */
 const usagePrefixes = { each: "sauropod.dev/usage-", shared: "sauropod.dev/shared-usage-" };
@@ -53,7 +53,11 @@ export function checkedUsage(
   };
 }
 
-/** By node. A pod's containers have equal parts; a pod with a mistake has no metrics. @param pods any that run */
+/**
+ * Computes the meters of each simulated node. A pod's containers get equal shares; a pod with an invalid annotation has
+ * no metrics.
+ * @param pods any that run
+ */
 export function simulateMeters(
   nodes: readonly string[],
   pods: readonly Readonly<Pod>[],

@@ -8,7 +8,7 @@ export interface Usage {
   readonly memoryBytes: number;
 }
 
-/** What a kubelet said last of a node or a container. */
+/** The last sample that a kubelet reported for a node or a container. */
 export interface Meter {
   atMs: number;
   cpuSeconds?: number;
@@ -20,7 +20,7 @@ export interface Meter {
 
 export interface NodeMeters {
   readonly node: Readonly<Meter>;
-  /** By `namespace/name`, then by container. */
+  /** The meters by `namespace/name`, and then by container. */
   readonly pods: ReadonlyMap<string, ReadonlyMap<string, Readonly<Meter>>>;
 }
 
@@ -52,7 +52,9 @@ export function readMeters(samples: readonly Sample[], before: NodeMeters | unde
   return { node, pods };
 }
 
-/** Of all containers or none: an autoscaler would take a part for the whole. */
+/**
+ * Sums the usage of all containers, or returns nothing if one lacks it: an autoscaler would take a part for the whole.
+ */
 export function totalOf(containers: ReadonlyMap<string, Readonly<Meter>>): Usage | undefined {
   const all = [...containers.values()].flatMap(({ usage }) => usage ?? []);
   if (all.length === 0 || all.length < containers.size) return undefined;

@@ -26,7 +26,7 @@ export async function ask<T>(path: string, { method, body, type, accept, signal 
   const value = response.headers.get("content-type")?.includes("json") ? parseExact(text) : text;
   if (response.status === 401) session.onEnded();
   if (!response.ok) throw errorFromBody(response.status, value);
-  // What a path answers is the API's contract.
+  // The API's contract fixes the type of each path's response.
   return value as T;
 }
 
@@ -76,7 +76,7 @@ export function listen(route: "stream" | "exec", { signal, onBytes, ...query }: 
   });
 }
 
-/** Of HTTP; 0: no answer came. */
+/** Returns the HTTP status of an error, or 0 if no response came. */
 export function codeOf(error: unknown): number {
   return error instanceof ApiError ? error.code : 0;
 }

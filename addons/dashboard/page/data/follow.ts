@@ -38,7 +38,7 @@ interface Part<T> {
 
 const pageSize = 2_000;
 const retryMs = 1_000;
-/** Of what cannot be watched. */
+/** Resources that cannot be watched are polled at this interval. */
 const pollMs = 5_000;
 const watchSeconds = 120;
 

@@ -7,7 +7,7 @@ import { api, messageOf } from "./api.ts";
 import { type Column, follow, type Source } from "./follow.ts";
 import type { Kind } from "./kinds.ts";
 
-/** What every view is seen through. */
+/** The context that all views share, such as the user and the known kinds. */
 export interface Scope {
   readonly identity: Identity;
   readonly kinds: readonly Kind[];

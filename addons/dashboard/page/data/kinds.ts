@@ -59,7 +59,7 @@ export function pathOf(kind: Pick<Kind, "apiVersion" | "resource" | "namespaced"
   return `${rootOf(kind.apiVersion)}/${parts.map(encodeURIComponent).join("/")}`;
 }
 
-/** Of a namespaced resource of the core group. */
+/** Returns the API path of a namespaced resource of the core group. */
 export function corePath(resource: string, place?: ObjectKey): string {
   return pathOf({ apiVersion: "v1", resource, namespaced: true }, place);
 }

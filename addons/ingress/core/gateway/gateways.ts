@@ -15,11 +15,11 @@ export interface GatewayObjects {
   readonly gateways: readonly Readonly<api.Gateway>[];
   readonly httpRoutes: readonly Readonly<api.Route>[];
   readonly grpcRoutes: readonly Readonly<api.Route>[];
-  /** Those that were made for Gateways. */
+  /** The Services that were created for Gateways. */
   readonly services: readonly Readonly<Service>[];
 }
 
-/** By the names of the Gateway API's conformance suite, which picks its tests by them. Sorted, as the API wants it. */
+/** The Gateway API's conformance suite picks its tests by these feature names. The API wants them sorted. */
 const supportedFeatures = [
   "GRPCRoute",
   "GRPCRouteNamedRouteRule",

@@ -14,10 +14,10 @@ export interface ListenerState {
   readonly conflict: Fault | undefined;
   readonly refusal: Fault | undefined;
   readonly unresolved: Fault | undefined;
-  /** What keeps it from serving. */
+  /** The problem that keeps the listener from serving. */
   readonly invalid: Fault | undefined;
   readonly routes: Set<Source>;
-  /** By the routes' host names. */
+  /** The rules for each host name of the routes. */
   readonly rules: Map<string, Rule[]>;
 }
 

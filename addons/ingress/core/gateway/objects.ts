@@ -69,7 +69,7 @@ export interface RouteRule {
 
 export interface RouteMatch {
   path?: { type: string; value: string };
-  /** Of HTTP, or of gRPC. */
+  /** An HTTP method, or a gRPC method match. */
   method?: string | { type: string; service?: string; method?: string };
   headers?: ValueMatch[];
   queryParams?: ValueMatch[];

@@ -45,7 +45,7 @@ export function readRules(route: Readonly<api.Route>, source: Source, lookup: Ga
 function rulesOf(rule: api.RouteRule, reading: Reading): Rule[] {
   const filtersOf = ({ filters = [] }: Pick<api.RouteRule, "filters">) =>
     filters.flatMap((it) => filterOf(it, reading));
-  // What has timed out is not tried again, so the shorter one decides. Zero is no limit.
+  // A request that has timed out is not retried, so the shorter timeout decides. Zero is no limit.
   const timeouts = Object.values(rule.timeouts ?? {}).map((text) => goDurationMs(text) || Infinity);
   const action = {
     filters: filtersOf(rule),
@@ -66,7 +66,7 @@ function matchOf(match: api.RouteMatch, lookup: GatewayLookup): Match {
     name,
     type === "Exact" ? toLatin1(utf8(value)) : compile(lookup, value, "whole"),
   ];
-  // Of names that differ in case alone, the first counts.
+  // Among header names that differ in case alone, the first counts.
   const headers = new Map(match.headers?.toReversed().map((each) => test({ ...each, name: each.name.toLowerCase() })));
   return {
     path: pathOf(match, lookup),

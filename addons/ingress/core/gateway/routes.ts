@@ -74,7 +74,7 @@ function choose(
   return fitting.length === 0 ? none("NoMatchingListenerHostname", "has one of the route's hostnames") : fitting;
 }
 
-/** Of each pair of names that overlap, the narrower. */
+/** Returns the narrower name of each overlapping pair of a route's and a listener's host names. */
 function commonHosts({ spec: { hostnames } }: Readonly<Route>, { spec: { hostname = "" } }: ListenerState): string[] {
   return (hostnames?.length ? hostnames : [""]).flatMap((host) => {
     if (covers(hostname, host, "anyLabels")) return [host];

@@ -15,7 +15,9 @@ export const gatewayLabel = "sauropod.dev/gateway";
 
 export class GatewayServices {
   readonly #byName: ReadonlyMap<string | undefined, Readonly<Service>>;
-  /** By the pod's port: `service:port`. Of two that name the same, the older has it. */
+  /**
+   * Maps each of the pod's ports to its holder, `service:port`. If two Services name the same port, the older has it.
+   */
   readonly #holders = new Map<number, string>();
 
   constructor(existing: readonly Readonly<Service>[]) {
@@ -62,7 +64,10 @@ export class GatewayServices {
     };
   }
 
-  /** By a hash, not the lowest: one that was just given back may still have clients of its last Gateway on their way. */
+  /**
+   * Picks a free port by a hash, and not the lowest: one that was just released may still get clients of its last
+   * Gateway.
+   */
   #take(holder: string): number | undefined {
     const { first, count } = gatewayPorts;
     for (let at = crc32c(utf8(holder)) >>> 0; this.#holders.size < count; at++) {
