@@ -9,8 +9,8 @@ const hostsPath = "/etc/hosts";
 const defaultMessagePath = "/dev/termination-log";
 
 /**
- * What is mounted into a container: its volumes and, where it has a file system of its own, the files that the kubelet
- * keeps for it.
+ * Returns a container's mounts: its volumes and, if it has a file system of its own, the files that the kubelet keeps
+ * for it.
  * @throws Error in words for the user
  */
 export async function mountsOf(

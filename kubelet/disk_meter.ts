@@ -47,7 +47,7 @@ async function measureTree(disk: Disk, directory: string): Promise<TreeSize> {
   const left = [directory];
   for (let here = left.pop(); here !== undefined; here = left.pop()) {
     const info = await disk.inspect(here);
-    // What is removed meanwhile takes nothing.
+    // A file that is removed during the walk takes no space.
     if (info === null) continue;
     files++;
     if (info.kind === "file") bytes += info.size;

@@ -91,7 +91,10 @@ export async function ensureImage(
   }
 }
 
-/** Of the pod's pull secrets, its service account's among them. One that cannot be read is passed over, and told of. */
+/**
+ * Reads the logins in the pod's pull secrets, including its ServiceAccount's. An unreadable secret is reported and
+ * skipped.
+ */
 async function pullLogins(node: NodeContext, pod: Readonly<Pod>): Promise<RegistryLogin[]> {
   const logins: RegistryLogin[] = [];
   const missing: string[] = [];

@@ -2,7 +2,7 @@ import { deepEqual } from "node:assert/strict";
 import { ensureImage } from "./ensure_image.ts";
 import type { NodeContext } from "./node_context.ts";
 
-/** Who is asked for an image that the node lacks, in order, and whether the pod gets it. */
+/** Lists the sources that are asked for an image that the node lacks, in order, and whether the pod gets it. */
 async function sources(policy: string, has: readonly string[], broken = ""): Promise<string[]> {
   const asked: string[] = [];
   const image = { id: "sha256:1", sizeBytes: 1 };

@@ -4,7 +4,7 @@ import { type DialHttp2, GrpcClient, grpcCode, GrpcError } from "../platform/grp
 import type { Timers } from "../platform/mod.ts";
 
 const path = "/grpc.health.v1.Health/Check";
-/** Of HealthCheckResponse.status. */
+/** The names of the values of HealthCheckResponse.status. */
 const statuses = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
 
 /**

@@ -31,7 +31,7 @@ export interface HollowNodesConfig {
   readonly port: number;
   readonly tls: TlsIdentity;
   readonly timers: KubeletTimers;
-  /** Of each node. Default: 32 CPUs, 256 GiB of memory, 100 GiB of disk, 110 pods. */
+  /** The capacity of each node. The default is 32 CPUs, 256 GiB of memory, 100 GiB of disk and 110 pods. */
   readonly capacity?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
   /** The pod range of the `index`th node, from 0. Ranges may repeat: nothing dials simulated pods. */
@@ -40,7 +40,7 @@ export interface HollowNodesConfig {
   readonly allowedPeers?: readonly string[];
 }
 
-/** What all nodes together remember of their Events, and as many may wait to be written. */
+/** All nodes together remember this many series of Events, and as many may wait to be written. */
 const sharedEventSeries = 30_000;
 /** Enough for ten pods that start on one node at once. */
 const eventSeriesMin = 32;
@@ -69,7 +69,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
         clock,
         timers,
         metrics,
-        // Of all nodes at once: who asks must be allowed every node's.
+        // The server speaks for all nodes at once, so a client needs the permission for every node.
         nodeName: "",
         auth: createDelegatedAuth({ anonymous: false }, deps),
         streams: network.streams,

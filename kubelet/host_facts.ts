@@ -15,7 +15,7 @@ async function text(disk: Disk, path: string): Promise<string> {
 }
 
 /**
- * What /proc, /sys and /etc say of this machine; sensible values where they are not there.
+ * Reads this machine's description from /proc, /sys and /etc, with sensible defaults for missing files.
  * @param storage on the disk that pods use
  */
 export async function readHostFacts(disk: Disk, storage: string): Promise<HostFacts> {
@@ -52,7 +52,7 @@ export async function readHostFacts(disk: Disk, storage: string): Promise<HostFa
   };
 }
 
-/** By page size, also those of which there are none now. */
+/** Returns the capacity of huge pages for each page size, also for sizes that have none now. */
 async function hugePages(disk: Disk): Promise<Record<string, string>> {
   const found: Record<string, string> = {};
   const directory = "/sys/kernel/mm/hugepages";
@@ -66,7 +66,7 @@ async function hugePages(disk: Disk): Promise<Record<string, string>> {
   return found;
 }
 
-/** What pods may ask for: without what the node evicts for. */
+/** Returns the resources that pods may request: the capacity less the eviction thresholds. */
 export function allocatableOf(
   capacity: Readonly<Record<string, string>>,
   thresholds: readonly Threshold[],

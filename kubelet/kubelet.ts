@@ -33,7 +33,7 @@ import { CredentialClock } from "./volumes/credential_clock.ts";
 
 /** Milliseconds. What is absent is upstream's. */
 export interface KubeletTimers {
-  /** Of the node's Lease. */
+  /** The node's Lease is renewed at this interval. */
   readonly heartbeatMs: number;
   /** For the few workers of one machine, whose heartbeats then share a write to the store. Simulated nodes ignore it. */
   readonly alignsHeartbeats?: boolean;
@@ -47,7 +47,7 @@ export interface KubeletTimers {
 }
 
 export interface KubeletConfig extends RuntimeConfig {
-  /** Of the server, which listens on the node's InternalIP; 0: any. */
+  /** The port of the server, which listens on the node's InternalIP; 0 picks a free one. */
   readonly port: number;
   /** Server certificate of this node; `ca` signs the clients that may ask it. */
   readonly tls: TlsIdentity;
@@ -55,7 +55,7 @@ export interface KubeletConfig extends RuntimeConfig {
   /** Beside what the host has; `cpu`, `memory`, `pods`. */
   readonly capacity?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
-  /** Of the Node, if this kubelet creates it. */
+  /** The annotations of the Node, if this kubelet creates it. */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** Common names of clients; default: kube-apiserver. */
   readonly allowedPeers?: readonly string[];

@@ -35,7 +35,7 @@ export const streamLingerMs = 10_000;
 export const maxForwardedPorts = 64;
 /** How long an exec waits for the terminal's size before it starts. */
 export const terminalSizeWaitMs = 200;
-/** What a probe or hook that runs a command may print; the rest is dropped. */
+/** This much of the output of a probe's or hook's command is kept; the rest is dropped. */
 export const maxProbeOutputBytes = 10 * 1024;
 /** Probes of one kubelet that run at once. */
 export const maxProbesAtOnce = 100;
@@ -56,7 +56,7 @@ export const bundleTimeoutMs = 120_000;
 /** How often the nftables rules of an isolated node are written again. */
 export const nodeRulesRenewMs = 10_000;
 
-/** Of images, by what containers ask for: whom they run as. */
+/** The users of this many images are cached. */
 export const maxKnownUsers = 256;
 /** Seccomp filters, one for each set of capabilities that containers have. */
 export const maxKnownFilters = 64;
@@ -108,7 +108,10 @@ export const maxVolumeBytes = 4 * 1024 * 1024;
 export const secretMountBytes = 4 * maxVolumeBytes;
 /** The limit on a container's termination message, as upstream. */
 export const maxTerminationMessageBytes = 4096;
-/** What stands in for it from the end of a failed container's log, where the pod wants that. Upstream's bounds. */
+/**
+ * The end of a failed container's log replaces its termination message if the pod asks for that. These bounds are
+ * upstream's.
+ */
 export const maxLogMessageLines = 80;
 export const maxLogMessageBytes = 2048;
 

@@ -6,7 +6,7 @@ import type { ObservedPod } from "./core/types.ts";
 export type SyncType = "create" | "update" | "sync" | "kill";
 export type ContainerType = "container" | "init_container";
 
-/** What the kubelet counts and times; all nodes of one process count together. */
+/** The kubelet's counters and timings. All nodes of one process count together. */
 export interface KubeletMetrics {
   synced(type: SyncType, seconds: number): void;
   /** A pod runs. @param seconds since it was first seen here */
@@ -23,8 +23,8 @@ const podStartBuckets = [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180,
 const statusBuckets = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20, 30, 45, 60];
 
 /**
- * By upstream's names, labels and bounds. There is no PLEG, so nothing relists; probes are not counted, because their
- * labels name pods, of which there is no end.
+ * The metrics have upstream's names, labels and buckets. There is no PLEG, so nothing relists. Probes are not counted,
+ * because their labels name pods and would grow without bound.
  * @param pods what was observed of each pod, when somebody asks
  */
 export function kubeletMetrics(metrics: Metrics, pods: () => Iterable<Readonly<ObservedPod>>): KubeletMetrics {

@@ -58,9 +58,9 @@ export interface NodeAgentDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly volumes: Volumes;
   readonly files: PodFiles | null;
   readonly copyImage?: CopyImage | undefined;
-  /** What the node has left. */
+  /** Measures the node's free resources. */
   readonly observe: () => Promise<Observations>;
-  /** Of the disk that images lie on; null: they take none. */
+  /** Measures the disk that images lie on; null if images take no space. */
   readonly space: (() => Promise<DiskSpace>) | null;
   /** Services whose variables this pod's containers get. */
   readonly services: (pod: Readonly<Pod>) => readonly Readonly<Service>[];
@@ -309,7 +309,7 @@ export class NodeAgent {
     }));
   }
 
-  /** What pods left that have ended goes first, then images that nobody uses. */
+  /** Frees disk space: first the files of pods that have ended, then unused images. */
   async #reclaimDisk(isEnough: () => Promise<boolean>): Promise<void> {
     for (const worker of [...this.#workers.values()]) {
       await worker.clear().catch((error) => {
@@ -331,7 +331,7 @@ export class NodeAgent {
     return [...this.#workers.values()].map((worker) => worker.pod);
   }
 
-  /** What each pod's last step saw of it. */
+  /** Yields each pod as its last step observed it. */
   *observed(): Iterable<Readonly<ObservedPod>> {
     for (const worker of this.#workers.values()) yield worker.observed;
   }
@@ -354,7 +354,7 @@ export class NodeAgent {
       pod.metadata?.deletionTimestamp === undefined;
   }
 
-  /** Of containers that are still to come, too, and of volumes. */
+  /** Yields the images that pods need, also for containers that have not started yet and for image volumes. */
   *#wantedImages(): Iterable<string> {
     for (const { spec } of this.#admitted()) {
       for (const { image = "" } of [...spec?.initContainers ?? [], ...spec?.containers ?? []]) yield image;

@@ -12,7 +12,7 @@ import type { ContainerRuntime } from "./runtime/types.ts";
 import type { Volumes } from "./volumes/types.ts";
 import type { ClockSteps } from "../platform/clock_steps.ts";
 
-/** What all pods of one node share. */
+/** The dependencies that all pods of one node share. */
 export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
   readonly steps: ClockSteps;
   readonly nodeName: string;

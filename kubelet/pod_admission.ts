@@ -9,7 +9,7 @@ import type { PodFailure } from "./core/types.ts";
 export interface Receiver<T extends Readonly<Pod>> {
   readonly node: Readonly<Node>;
   readonly pressures: readonly Pressure[];
-  /** Those that run or have been admitted. */
+  /** The other pods, which run or have been admitted. */
   readonly others: readonly T[];
   readonly evict: (pod: T, failure: PodFailure) => void;
 }

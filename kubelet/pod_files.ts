@@ -15,7 +15,7 @@ export interface PodFilesConfig {
   readonly clusterDomain: string;
 }
 
-/** What containers that have a file system of their own are given beside their volumes. */
+/** The files that a container with a file system of its own gets beside its volumes. */
 export interface PodFiles {
   dns(pod: Readonly<Pod>): Promise<{ readonly dns: DnsSettings; readonly warnings: readonly DnsWarning[] }>;
   /** Writes the pod's /etc/hosts. @return where it lies */

@@ -71,7 +71,7 @@ export async function setUpVolumes(
   }
 }
 
-/** What the runtime is told, or why the spec cannot be followed. */
+/** Builds the container's configuration for the runtime, or says why the spec cannot be followed. */
 async function configOf(
   node: NodeContext,
   request: StartRequest,

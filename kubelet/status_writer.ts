@@ -9,10 +9,10 @@ import type { NodeContext } from "./node_context.ts";
 
 type PodObject = Pod & KubeObject;
 
-/** Whose status is written. */
+/** The pod whose status is written. */
 export interface StatusSubject {
   readonly pod: Readonly<PodObject>;
-  /** Of the API's object; null: it has none now. */
+  /** The UID of the pod's object in the API, or null if it has none now. */
   readonly apiUid: string | null;
   /** The API has it as this now. */
   update(pod: Readonly<PodObject>): void;

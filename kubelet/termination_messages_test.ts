@@ -6,7 +6,7 @@ import { createPodFiles } from "./pod_files.ts";
 import type { ContainerRuntime, RuntimeContainer } from "./runtime/types.ts";
 import { TerminationMessages } from "./termination_messages.ts";
 
-/** Its log is 100 numbered lines, and containers have files of their own. */
+/** Returns a runtime whose log is 100 numbered lines, and whose containers have files of their own. */
 function talking(onRead: () => void): ContainerRuntime {
   const runtime: Pick<ContainerRuntime, "isolates" | "reachable" | "flushLog" | "readLog"> = {
     isolates: true,

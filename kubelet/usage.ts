@@ -21,7 +21,7 @@ export interface UsageDeps {
   readonly storageOf: (pod: Readonly<Pod>) => Promise<MeasuredStorage>;
 }
 
-/** What the node and its pods use, in the forms in which others ask for it. */
+/** The usage of the node and its pods, in each format that the kubelet serves. */
 export interface Usage {
   summary(): Promise<unknown>;
   resourceMetrics(): Promise<string>;

@@ -42,7 +42,8 @@ function outOfResources(
   for (const name of [...requests.keys()].sort()) {
     const wanted = requests.get(name);
     if (wanted === undefined || wanted.nanos <= 0n) continue;
-    // What somebody counts for the whole cluster is not this node's to refuse.
+    // An extended resource that the node does not advertise may be counted for the whole cluster, so the node does not
+    // refuse it.
     if (allocatable[name] === undefined && name.includes("/")) continue;
     const total = parseQuantity(allocatable[name] ?? "0");
     let used: Quantity = quantityFromInteger(0);

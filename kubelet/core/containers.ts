@@ -46,7 +46,7 @@ export function restartsAfter(spec: Readonly<PodSpec>, container: Readonly<Conta
   return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);
 }
 
-/** Of the first rule that matches. Every action there is restarts the container. */
+/** Returns the action of the first rule that matches the exit code. Every existing action restarts the container. */
 export function actionAfter({ restartPolicyRules }: Readonly<Container>, exitCode: number): string | undefined {
   return restartPolicyRules?.find((rule) => ruleMatches(rule, exitCode))?.action;
 }

@@ -1,6 +1,6 @@
 import type { Pod } from "../../api/gen/types.ts";
 
-/** What resolv.conf says. */
+/** The content of a resolv.conf. */
 export interface DnsSettings {
   readonly servers: readonly string[];
   readonly searches: readonly string[];
@@ -8,7 +8,7 @@ export interface DnsSettings {
 }
 
 export interface DnsSources {
-  /** Of the cluster's DNS service; none: the cluster has no DNS. */
+  /** The addresses of the cluster's DNS service; empty if the cluster has no DNS. */
   readonly clusterServers: readonly string[];
   /** `cluster.local` */
   readonly clusterDomain: string;

@@ -4,7 +4,7 @@ import type { Container, EnvVar, Pod, Service } from "../../api/gen/types.ts";
 export interface EnvSources {
   readonly configMaps: ReadonlyMap<string, Readonly<Record<string, string>>>;
   readonly secrets: ReadonlyMap<string, Readonly<Record<string, string>>>;
-  /** Of the pod's namespace, and default/kubernetes. */
+  /** The Services of the pod's namespace, and default/kubernetes. */
   readonly services: readonly Readonly<Service>[];
   readonly podIP: string;
   readonly hostIP: string;
@@ -17,7 +17,7 @@ export type EnvResult =
   | { readonly ok: true; readonly env: Record<string, string> }
   | { readonly ok: false; readonly message: string };
 
-/** Which ConfigMaps and Secrets the container's environment speaks of, sorted. */
+/** Returns the ConfigMaps and Secrets that the container's environment refers to, sorted. */
 export function envReferences(container: Readonly<Container>): { configMaps: string[]; secrets: string[] } {
   const configMaps = new Set<string>();
   const secrets = new Set<string>();

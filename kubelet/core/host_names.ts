@@ -4,7 +4,7 @@ import type { HostAlias, Pod } from "../../api/gen/types.ts";
 const maxHostname = 64;
 
 export interface PodNames {
-  /** What the containers' kernel calls itself. */
+  /** The host name that the containers see. */
   readonly hostname: string;
   /** The first part of it, and the domain below which the cluster's DNS knows the pod; "": none. */
   readonly short: string;

@@ -2,7 +2,7 @@
 export interface SweptImage {
   readonly id: string;
   readonly sizeBytes: number;
-  /** Its user is named here, or it has none. */
+  /** Whether a pod of this node uses the image. */
   readonly isInUse: boolean;
   readonly isPinned: boolean;
   readonly firstSeenMs: number;

@@ -5,7 +5,10 @@ import type { DnsSettings } from "./dns.ts";
 import { containerResources, oomScoreOf, podResources } from "./limits_of.ts";
 import { securityOf } from "./security.ts";
 
-/** What a pod's spec asks of the sandbox. @param pidsLimit of every pod of the node; absent: none */
+/**
+ * Derives the sandbox's namespaces and limits from a pod's spec.
+ * @param pidsLimit of every pod of the node; absent: none
+ */
 export function sandboxIsolation(pod: Readonly<Pod>, dns: DnsSettings, pidsLimit?: number): SandboxIsolation {
   const { spec } = pod;
   const sysctls = (spec?.securityContext?.sysctls ?? []).map(({ name, value }) => [sysctlName(name), value] as const);
@@ -51,7 +54,7 @@ export interface NodeFacts {
   readonly memoryBytes: number;
 }
 
-/** What a container's spec, and its pod's, asks of its isolation. @throws RangeError when they cannot be followed */
+/** Derives a container's isolation from its spec and its pod's. @throws RangeError when they cannot be followed */
 export function containerIsolation(
   pod: Readonly<Pod>,
   container: Readonly<Container>,

@@ -1,4 +1,4 @@
-/** What a pod's spec says of the namespaces and limits that its containers share. CRI's LinuxPodSandboxConfig. */
+/** The namespaces and limits that a pod's containers share, as in CRI's LinuxPodSandboxConfig. */
 export interface SandboxIsolation {
   readonly hostPid: boolean;
   readonly hostIpc: boolean;
@@ -7,7 +7,7 @@ export interface SandboxIsolation {
   /** False: ids of its own, none of them the machine's. */
   readonly hostUsers: boolean;
   readonly sysctls: Readonly<Record<string, string>>;
-  /** Of /etc/resolv.conf. */
+  /** The content of /etc/resolv.conf. */
   readonly dns: {
     readonly servers: readonly string[];
     readonly searches: readonly string[];
@@ -16,9 +16,9 @@ export interface SandboxIsolation {
   readonly hostPorts: readonly HostPort[];
   /** One of its containers is: CRI asks for that beforehand. */
   readonly privileged?: boolean;
-  /** Which of the node's cgroups the pod's lies in. */
+  /** The QoS class selects the node's cgroup under which the pod's is created. */
   readonly qosClass: "Guaranteed" | "Burstable" | "BestEffort";
-  /** Of all containers together. */
+  /** The limits of all containers together. */
   readonly resources: Resources;
 }
 

@@ -23,8 +23,8 @@ interface Draft {
 }
 
 /**
- * What has to happen next to make the pod true, and what to say of it. Synchronous; changes only `memory`. Asked again
- * with the same input it asks for nothing that is already under way.
+ * Decides the next effects that bring the pod to its spec, and its status. It is synchronous, and changes only
+ * `memory`. Called again with the same input, it requests nothing that is already under way.
  * @see the kubelet's pod lifecycle: kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle
  */
 export function step(input: StepInput, memory: PodMemory): StepResult {
@@ -306,7 +306,10 @@ function reportImageBackoff(draft: Draft, container: Readonly<Container>, failur
   }
 }
 
-/** What of this host a container has failed for: also one that is not restarted, and so has no back-off to tell it. */
+/**
+ * Reports the host's problem that made a container fail, also for one that is not restarted and so has no back-off
+ * message.
+ */
 function reportFailureCauses({ input, memory, effects }: Draft): void {
   for (const { name, cause } of input.observed.containers) {
     if (cause === undefined || memory.causesSaid.has(name)) continue;

@@ -218,7 +218,7 @@ Deno.test("step() goes on past a sidecar once it has started", () => {
   assert.deepEqual(kinds(step(inputOf(pod, [side]), memory).effects), ["start c/0"]);
 });
 
-/** What is told to end, `+` before the name of who is only told that it is near. */
+/** Lists the containers that are told to end, with `+` before those that only prepare to stop. */
 function ending({ effects }: ReturnType<typeof step>): string[] {
   return effects.flatMap((each) => {
     if (each.kind === "prepareStop") return [`+${each.name}`];

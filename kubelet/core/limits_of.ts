@@ -9,7 +9,7 @@ const guaranteedScore = -997;
 const bestEffortScore = 1000;
 const nodeCritical = "system-node-critical";
 
-/** What bounds all of a pod's containers together. @param pidsLimit of every pod; absent: none */
+/** Returns the limits of all of a pod's containers together. @param pidsLimit of every pod; absent: none */
 export function podResources(pod: Readonly<Pod>, pidsLimit?: number): Resources {
   const requests = podRequests(pod);
   const limits = podLimits(pod);
@@ -34,7 +34,7 @@ function isLimited(pod: Readonly<Pod>, name: "cpu" | "memory"): boolean {
   return all.every((each) => parseMilli(each.resources?.limits?.[name] ?? "0") > 0);
 }
 
-/** What bounds one container. Where it is silent the pod's own limit, if that is given, counts for it. */
+/** Returns the limits of one container. Where it sets none, the pod's own limit applies. */
 export function containerResources(pod: Readonly<Pod>, container: Readonly<Container>): Resources {
   const { limits = {}, requests = {} } = container.resources ?? {};
   const shared = pod.spec?.resources?.limits ?? {};
@@ -91,7 +91,7 @@ function memoryRequest(container: Readonly<Container>): number {
   return parseInteger(container.resources?.requests?.memory ?? "0");
 }
 
-/** What the pod as a whole asks for beyond its containers, in equal parts. */
+/** Returns each container's equal share of the memory that the pod requests beyond its containers' requests. */
 function unclaimedShare(pod: Readonly<Pod>): number {
   const whole = pod.spec?.resources?.requests?.memory;
   if (whole === undefined) return 0;

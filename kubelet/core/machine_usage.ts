@@ -1,6 +1,6 @@
 import type { InterfaceStats } from "./usage_types.ts";
 
-/** What the whole machine uses, by its kernel's own files. */
+/** The usage of the whole machine, read from its kernel's files. */
 export interface MachineUsage {
   readonly bootedAtMs: number;
   /** Since then, of all CPUs. */
@@ -8,12 +8,12 @@ export interface MachineUsage {
   readonly cores: number;
   readonly totalBytes: number;
   readonly freeBytes: number;
-  /** What programs could still get. */
+  /** The memory that programs could still get. */
   readonly availableBytes: number;
   readonly interfaces: readonly InterfaceStats[];
 }
 
-/** Of /proc/stat: a hundred a second, on every Linux that runs containers. */
+/** /proc/stat counts a hundred ticks a second on every Linux that runs containers. */
 export const microsPerTick = 10_000;
 
 /** /proc/stat, /proc/meminfo and /proc/net/dev. */

@@ -7,7 +7,7 @@ import { sameJson } from "./status_patch.ts";
 export interface NodeDescription {
   readonly name: string;
   readonly address: string;
-  /** Of the kubelet's server. */
+  /** The port of the kubelet's server. */
   readonly port: number;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>> | undefined;
@@ -49,11 +49,11 @@ export function nodeLabels(node: NodeDescription): Record<string, string> {
   };
 }
 
-/** What changes while a node is there. */
+/** The parts of a node's status that change while it runs. */
 export interface NodeNews {
-  /** Those on it, the largest first. */
+  /** The images on the node, the largest first. */
   readonly images: readonly ContainerImage[];
-  /** What it is short of. */
+  /** The resources that the node is short of. */
   readonly pressures: readonly Pressure[];
 }
 
@@ -61,7 +61,7 @@ export const noNews: NodeNews = { images: [], pressures: [] };
 
 type Fact = readonly [status: string, reason: string, message: string];
 
-/** Of each condition: when the node has enough, and when it has not. */
+/** The status, reason and message of each condition, when the node has enough and when it is short. */
 const pressureFacts: Readonly<Record<Pressure, readonly [enough: Fact, short: Fact]>> = {
   MemoryPressure: [
     ["False", "KubeletHasSufficientMemory", "kubelet has sufficient memory available"],
@@ -101,8 +101,8 @@ function conditions(before: readonly NodeCondition[], pressures: readonly Pressu
 }
 
 /**
- * What the kubelet says of its node. Capacity of resources that it does not know, `example.com/foo`, is somebody else's
- * word: all of it can be had.
+ * Builds the node's status. The capacity of an unknown resource such as `example.com/foo` was set by somebody else, and
+ * all of it is allocatable.
  */
 export function nodeStatus(
   node: NodeDescription,

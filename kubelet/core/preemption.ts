@@ -3,12 +3,12 @@ import { isCriticalPod, podRequests } from "../../api/pods.ts";
 import { podQosClass } from "../../api/qos.ts";
 import { parseQuantity } from "../../api/quantity.ts";
 
-/** What is still missing, by resource, in billionths. */
+/** The amount of each resource that is still missing, in billionths. */
 type Missing = ReadonlyMap<string, bigint>;
 
 /**
- * Which pods have to go so that a node can admit a critical one: as few guaranteed ones as can be, then as few burstable
- * ones, each time the one that brings the need down most. Null: not even all of them are enough.
+ * Chooses the pods to preempt so that a node can admit a critical one: as few guaranteed pods as possible, then as few
+ * burstable ones, each time the one that reduces the need most. Returns null if all of them are not enough.
  * @see getPodsToPreempt of kubernetes/pkg/kubelet/preemption
  */
 export function victimsFor<T extends Readonly<Pod>>(
@@ -50,7 +50,7 @@ function missingFor(
   return missing;
 }
 
-/** What is missing still once these have gone. */
+/** Returns the resources that are still missing once these pods have gone. */
 function without(missing: Missing, gone: readonly Readonly<Pod>[]): Missing {
   const left = new Map<string, bigint>();
   for (const [name, lack] of missing) {
@@ -64,7 +64,7 @@ function choose<T extends Readonly<Pod>>(from: readonly T[], missing: Missing): 
   const chosen: T[] = [];
   const left = [...from];
   for (let need = missing; need.size > 0 && left.length > 0; need = without(missing, chosen)) {
-    // Of several that bring it as far, the smallest.
+    // Among pods that reduce the need equally, the smallest is chosen.
     const best = left.toSorted((a, b) => distance(need, a) - distance(need, b) || sizeOf(need, a) - sizeOf(need, b))[0];
     if (best === undefined) break;
     chosen.push(best);

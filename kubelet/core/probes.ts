@@ -15,7 +15,7 @@ export interface ProbeState {
   /** Results in a row of the kind `lastOutcome`. */
   run: number;
   lastOutcome: boolean | null;
-  /** What the probe says now: readiness begins as false, liveness as true, startup as false. */
+  /** The probe's current result. Readiness begins as false, liveness as true, and startup as false. */
   result: boolean;
   /** A startup probe that has succeeded, and any probe whose container is to be killed, does not run again. */
   done: boolean;

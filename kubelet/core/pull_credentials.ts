@@ -4,7 +4,7 @@ import type { Secret } from "../../api/gen/types.ts";
 import { dig, isRecord, text } from "../../api/json_value.ts";
 import { tryParseJson } from "../../base/json.ts";
 
-/** What one registry, or a part of it, may be shown. */
+/** A login for one registry, or for a path in it. */
 export interface RegistryLogin {
   /** Host with its port, and a path: `quay.io/coreos`, `*.example.com`. */
   readonly place: string;
@@ -57,8 +57,8 @@ function placeOf(registry: string): string | null {
 }
 
 /**
- * What the image's registry is shown, the most particular place first. Docker Hub's login does for whatever is asked of it
- * under another of its names.
+ * Returns the logins for the image's registry, the most specific first. Docker Hub's login applies under all of its
+ * names.
  */
 export function credentialsFor(image: string, logins: readonly RegistryLogin[]): RegistryLogin[] {
   const name = parseImage(image);

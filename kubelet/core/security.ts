@@ -3,7 +3,7 @@ import type { ContainerIsolation } from "./isolation_types.ts";
 import { podText } from "./containers.ts";
 
 /**
- * What a container may do, from its own security context and, where that is silent, the pod's.
+ * Derives a container's privileges from its own security context and, where that is silent, the pod's.
  * @param seccompDirectory where `Localhost` profiles lie
  * @throws RangeError for a Localhost profile without a file
  */

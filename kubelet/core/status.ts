@@ -48,7 +48,7 @@ function waiting(reason: string, message = ""): ContainerState {
   return { waiting: message === "" ? { reason } : { reason, message } };
 }
 
-/** What a container that has no running instance waits for. */
+/** Returns the waiting state of a container that has no running instance. */
 function waitingState(input: StepInput, memory: PodMemory, spec: Readonly<Container>): ContainerState {
   const failure = memory.startFailures.get(spec.name);
   if (failure !== undefined && !memory.inFlight.has(`start:${spec.name}`)) {
@@ -129,7 +129,7 @@ function containerStatus(
   const previous = previousOf(input.observed, latest);
   if (previous !== undefined && previous.state === "exited") status.lastState = terminatedState(input, previous);
   if (latest.state === "running" && memory.inFlight.has(`start:${spec.name}`)) {
-    // Its postStart hook has not ended.
+    // The container counts as waiting until its postStart hook has ended.
     status.state = waitingState(input, memory, spec);
   } else if (latest.state === "running") {
     status.state = { running: { startedAt: formatTime(latest.startedAtMs) } };
@@ -302,7 +302,7 @@ export function statusOf(input: StepInput, memory: PodMemory): PodStatus {
   const past = pastInit(spec, observed);
   const quiet = !observed.containers.some((each) => each.state === "running");
   const terminal = pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
-  // What it left was removed to free disk space: nothing is known that was not said.
+  // The pod's containers were removed to free disk space, so the reported status is all that is known.
   if (terminal && pod.status !== undefined && observed.containers.length === 0) return pod.status;
   const ending = quiet && (memory.terminatingSinceMs >= 0 || memory.failure !== null || terminal);
   const init = (spec.initContainers ?? []).map((each) =>
@@ -363,7 +363,7 @@ function allRestarting({ phase }: PodStatus, { isRestartingAll }: PodMemory): Co
   };
 }
 
-/** By which controllers know that the pod's own program did not fail. */
+/** This condition tells controllers that the pod's own program did not fail. */
 function disrupted(message: string): Condition {
   return { type: "DisruptionTarget", status: "True", reason: "TerminationByKubelet", message };
 }

@@ -2,7 +2,7 @@ import type { Pod, PodCondition, PodStatus, ResourceRequirements } from "../../a
 import type { CrashBackoff } from "./backoff.ts";
 import { type Rebase } from "../../api/time.ts";
 
-/** What the runtime has, in the words of CRI. Times are milliseconds since the epoch. */
+/** A sandbox as the runtime reports it, in the terms of CRI. Times are milliseconds since the epoch. */
 export interface ObservedSandbox {
   readonly id: string;
   readonly attempt: number;
@@ -13,7 +13,7 @@ export interface ObservedSandbox {
 
 export interface ObservedContainer {
   readonly id: string;
-  /** Of the container in the pod's spec. */
+  /** The container's name in the pod's spec. */
   readonly name: string;
   /** 0 for the first start; the API's restartCount. */
   readonly attempt: number;
@@ -25,7 +25,7 @@ export interface ObservedContainer {
   /** `Completed`, `Error`, `StartError`, ...; "" lets the status derive it from the exit code. */
   readonly reason: string;
   readonly message: string;
-  /** What of its machine it failed for, where that is known; for an event. */
+  /** The host's problem that made the container fail, if it is known. It is reported in an event. */
   readonly cause?: string;
   readonly image: string;
   readonly imageId: string;
@@ -50,7 +50,7 @@ export interface StartFailure {
   readonly retryAtMs: number;
 }
 
-/** Which of the containers' probes say what; absent means the container has no such probe. Keyed by container id. */
+/** The results of the containers' probes, by container ID. An entry is absent if the container has no such probe. */
 export interface ProbeResults {
   readonly ready: ReadonlyMap<string, boolean>;
   /** True once the startup probe has succeeded. */
@@ -68,7 +68,9 @@ export interface PodFailure {
   readonly disruption?: string;
 }
 
-/** What the kubelet remembers of a pod between steps. `step` changes it; the shell tells it what happened. */
+/**
+ * The kubelet's memory of a pod between steps. `step` changes it, and the shell records the results of effects in it.
+ */
 export interface PodMemory {
   /** Effects under way: `sandbox`, `start:NAME`, `resize`. */
   readonly inFlight: Set<string>;
@@ -99,7 +101,7 @@ export interface PodMemory {
   readonly allocated: Map<string, ResourceRequirements>;
   readonly resize: {
     pending: ResizeRefusal | null;
-    /** Of the last try; null: it went well. */
+    /** The error of the last attempt, or null if that succeeded. */
     error: string | null;
     retryAtMs: number;
   };
@@ -135,7 +137,7 @@ export interface StepInput {
   readonly rebase?: Rebase;
 }
 
-/** What has to happen. Each is idempotent and is not asked for again while it is in flight. */
+/** An action for the shell to perform. Each is idempotent, and is not requested again while it is in flight. */
 export type Effect =
   | { readonly kind: "runSandbox"; readonly attempt: number }
   | {
@@ -149,7 +151,7 @@ export type Effect =
     readonly id: string;
     readonly name: string;
     readonly graceSeconds: number;
-    /** Of the Killing event; null: no event and no preStop hook, as after `prepareStop`. */
+    /** The message of the Killing event. Null means no event and no preStop hook, as after `prepareStop`. */
     readonly message: string | null;
   }
   /** Runs the preStop hook of a container whose turn to end has not come. */

@@ -24,14 +24,14 @@ export interface UsedPod {
   readonly startedAtMs: number;
   readonly stats: SandboxStats;
   readonly containers: readonly UsedContainer[];
-  /** What lies on the node's disk for it. Absent: not measured. */
+  /** The pod's use of the node's disk; absent if it was not measured. */
   readonly storage?: UsedStorage;
 }
 
 export interface UsedStorage {
   readonly bytes: number;
   readonly files: number;
-  /** Those that are its own, by name. */
+  /** The size of each of the pod's own volumes, by name. */
   readonly volumes: ReadonlyMap<string, number>;
 }
 

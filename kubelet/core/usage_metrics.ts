@@ -17,7 +17,7 @@ export class Exposition {
     if (!this.#lines.has(name)) this.#lines.set(name, [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`]);
   }
 
-  /** What is not known is left out. */
+  /** Adds a sample, unless its value is unknown. */
   add(name: string, labels: Labels, value: number | undefined): void {
     if (value === undefined) return;
     const pairs = Object.entries(labels).map(([key, text]) => `${key}="${escaped(text)}"`).join(",");

@@ -1,4 +1,6 @@
-/** What something uses. Absent: the runtime cannot tell. Sums since the start, or the moment's value in bytes. */
+/**
+ * Resource usage, as sums since the start or as current values in bytes. A field is absent if the runtime cannot tell.
+ */
 export interface UsageStats {
   readonly cpuMicros?: number;
   readonly memory?: {
@@ -14,7 +16,7 @@ export interface UsageStats {
 
 export interface ContainerStats extends UsageStats {
   readonly id: string;
-  /** What it wrote outside of its volumes. */
+  /** The bytes that the container wrote outside of its volumes. */
   readonly writableBytes?: number;
   readonly writableInodes?: number;
   readonly logBytes?: number;
@@ -22,7 +24,7 @@ export interface ContainerStats extends UsageStats {
 
 export interface SandboxStats extends UsageStats {
   readonly id: string;
-  /** Of its own network; the first is the one that the pod's address belongs to. */
+  /** The interfaces of the sandbox's own network. The first has the pod's address. */
   readonly interfaces?: readonly InterfaceStats[];
 }
 
@@ -37,7 +39,7 @@ export interface InterfaceStats {
 export interface RuntimeStats {
   /** Milliseconds since the epoch. */
   readonly takenAtMs: number;
-  /** Those that run. */
+  /** The statistics of the running sandboxes. */
   readonly sandboxes: readonly SandboxStats[];
   readonly containers: readonly ContainerStats[];
 }

@@ -3,14 +3,14 @@ import type { KeyToPath, Pod } from "../../api/gen/types.ts";
 export interface VolumeFile {
   readonly bytes: Uint8Array;
   readonly mode: number;
-  /** Whose it is; absent: root's. */
+  /** The file's owner; absent means root. */
   readonly uid?: number;
 }
 
 /** Paths below the volume, `conf.d/my.conf`, without a way out of it. */
 export type VolumeFiles = Map<string, VolumeFile>;
 
-/** Of files whose volume says nothing else. */
+/** Files have this mode unless their volume sets another. */
 export const defaultFileMode = 0o644;
 
 /** Null when the path would leave the volume, or names it. */

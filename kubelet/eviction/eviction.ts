@@ -10,11 +10,11 @@ import { measureStorage } from "./pod_storage.ts";
 export interface PodMeters {
   readonly runtime: ContainerRuntime;
   readonly volumes: Volumes;
-  /** Those that run. */
+  /** Returns the running pods. */
   readonly pods: () => readonly PodOnNode[];
 }
 
-/** What pods use, measured when the node is short of it: as long as there is enough nobody looks. */
+/** Measures pods' usage on request, so that nothing is measured while the node has enough. */
 export function podMeters(meters: PodMeters): Pick<EvictionDeps, "storageOf" | "usageOf"> {
   return {
     storageOf: async (pod) => hasStorageLimits(pod) ? await measureStorage(pod, meters) : null,

@@ -38,7 +38,7 @@ export interface EvictablePod {
 export interface EvictionDeps extends Pick<Platform, "clock" | "timers" | "disk" | "log"> {
   readonly observe: () => Promise<Observations>;
   readonly pods: () => readonly EvictablePod[];
-  /** Whose pods have outgrown their own limits. */
+  /** Measures a pod's storage against its own limits, and returns null if it has none. */
   readonly storageOf: (pod: Readonly<Pod>) => Promise<Parameters<typeof storageExcess>[1] | null>;
   /** Null: nobody counts what pods use of this, so nobody can say who should go. */
   readonly usageOf: (resource: Starved) => Promise<((pod: Readonly<Pod>) => PodUsage | null) | null>;

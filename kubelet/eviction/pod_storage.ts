@@ -4,7 +4,7 @@ import type { ContainerRuntime, ContainerStorage } from "../runtime/types.ts";
 import type { Volumes } from "../volumes/types.ts";
 
 export interface MeasuredStorage extends PodStorage {
-  /** Of its containers, by name: instances that have ended count, too, for their files are still there. */
+  /** The storage of each container. Instances that have ended count too, since their files are still there. */
   readonly containers: readonly MeasuredContainer[];
   readonly files: number;
 }

@@ -4,8 +4,8 @@ import { readMachineUsage } from "../core/machine_usage.ts";
 import { readTextOrEmpty } from "../files.ts";
 
 /**
- * What is left of the machine. Images and pods share a disk, so both are told the same of it. What this machine does not
- * tell is left out: nobody evicts for it.
+ * Reads the machine's free resources. Images and pods share a disk, so both get the same figures. A signal that the
+ * machine does not report is left out, and causes no eviction.
  * @param storage on the disk that pods use
  */
 export async function readSignals(disk: Disk, storage: string): Promise<Observations> {

@@ -61,7 +61,7 @@ const server = Deno.serve({
   onListen: () => console.log(`${pod} listens on ${hostname}:${port}`),
 }, async (request, info) => {
   const response = await answer(request, info.remoteAddr.hostname);
-  // Whoever keeps a connection opens another, which leads to another pod.
+  // A client that keeps connections alive then opens another, which leads to another pod.
   if (ending) response.headers.set("connection", "close");
   return response;
 });

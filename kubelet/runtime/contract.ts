@@ -3,7 +3,7 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { parseLogLine } from "../core/cri_log.ts";
 import { type ContainerConfig, type ContainerRuntime, RuntimeError, type SandboxConfig } from "./types.ts";
 
-/** What the suite needs to know of a runtime. `make` gives a fresh one each time, over the same data when asked. */
+/** A runtime as the contract suite needs it. `make` gives a fresh one each time, over the same data when asked. */
 export interface RuntimeUnderTest {
   readonly runtime: ContainerRuntime;
   /** A command that runs until it is told to end. */

@@ -34,7 +34,7 @@ interface Simulated {
   exitTimer?: Timer;
 }
 
-/** What nobody would call an image that exists: by this tag tests ask for one that cannot be pulled. */
+/** Tests use this tag, which no real image would have, to ask for an image that cannot be pulled. */
 const missingTag = "404";
 
 /** 128 + SIGTERM: how a program that does not handle the signal ends. */

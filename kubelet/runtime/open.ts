@@ -6,7 +6,7 @@ import { createProcessRuntime } from "./process/driver.ts";
 import type { Program } from "./process/images.ts";
 import type { ContainerRuntime } from "./types.ts";
 
-/** Which runtime a kubelet uses, and what each of them needs. */
+/** The choice of a kubelet's runtime, and the settings of each runtime. */
 export interface RuntimeConfig {
   readonly runtime: "container" | "process" | "hollow" | "cri";
   readonly nodeName: string;
@@ -18,15 +18,15 @@ export interface RuntimeConfig {
   readonly denoPath?: string;
   /** Marks every process of a container as SAUROPOD_CONTAINER_OF; default: `dataDirectory`. */
   readonly owner?: string;
-  /** Of the hollow runtime: how long a container takes to start. */
+  /** The time that a container takes to start in the hollow runtime. */
   readonly hollowStartDelayMs?: number;
-  /** Of the process runtime: images beside those that every node has. */
+  /** Further images of the process runtime, beside those that every node has. */
   readonly programs?: readonly Program[];
   /** For the process runtime: why this machine cannot run containers, with the cure. */
   readonly containerObstacle?: string | undefined;
-  /** Of the container runtime. */
+  /** The dependencies of the container runtime. */
   readonly containers?: ContainerParts;
-  /** Of the cri runtime. */
+  /** The dependencies of the cri runtime. */
   readonly cri?: CriParts;
 }
 

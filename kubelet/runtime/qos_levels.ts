@@ -13,7 +13,7 @@ export class QosLevels {
   readonly #place: { readonly cluster: string; readonly node: string };
   readonly #cgroups: Cgroups;
   readonly #log: Log;
-  /** By uid. */
+  /** The requests of each pod, by its UID. */
   readonly #pods = new Map<string, Asked>();
   readonly #written = new Map<string, number>();
   readonly #mutex = new Mutex();

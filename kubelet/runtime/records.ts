@@ -1,4 +1,4 @@
-/** What the runtimes that keep their own records of containers have in common. */
+/** This module has the code shared by the runtimes that keep their own records of containers. */
 
 import type { Platform, Random } from "../../platform/mod.ts";
 import type { ContainerConfig, RuntimeContainer, Sandbox } from "./types.ts";

@@ -74,7 +74,7 @@ export interface RuntimeContainer extends ObservedContainer {
 
 /** Where reading a container's log has come to. Opaque to readers; the start is {@linkcode logStart}. */
 export interface LogCursor {
-  /** Which of the rotated files, counted from 0. */
+  /** The number of the rotated file, counted from 0. */
   readonly generation: number;
   readonly offset: number;
 }
@@ -94,7 +94,7 @@ export interface ExecOptions {
   readonly command: readonly string[];
   readonly stdin: boolean;
   readonly tty: boolean;
-  /** Of the terminal, when there is one. */
+  /** The size of the terminal, if there is one. */
   readonly size?: TerminalSize;
 }
 
@@ -109,7 +109,7 @@ export interface ExecSession {
   kill(): void;
 }
 
-/** What a container, running or not, keeps on the disk outside of its volumes. */
+/** The disk space that a container, running or not, takes outside of its volumes. */
 export interface ContainerStorage {
   readonly name: string;
   readonly writableBytes: number;
@@ -139,7 +139,7 @@ export class RuntimeError extends Error {
 export interface ImageInfo {
   readonly id: string;
   readonly sizeBytes: number;
-  /** By which it can be asked for: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`. */
+  /** The image's names, such as `docker.io/library/nginx:1.27` and `docker.io/library/nginx@sha256:...`. */
   readonly names?: readonly string[];
   /** The runtime itself needs it: it is not garbage-collected. */
   readonly pinned?: boolean;
@@ -147,7 +147,7 @@ export interface ImageInfo {
   readonly user?: string;
 }
 
-/** What a registry may be shown, in the order in which it is tried. */
+/** One set of credentials for a registry. Several are tried in order. */
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;
@@ -156,7 +156,7 @@ export interface RegistryCredentials {
 }
 
 /**
- * What runs containers, in the shape of CRI. Every call but `exec`, `attach` and the reads is idempotent. Containers
+ * A container runtime, in the shape of CRI. Every call but `exec`, `attach` and the reads is idempotent. Containers
  * outlive the kubelet: `start` finds those of an earlier one.
  */
 export interface ContainerRuntime {
@@ -221,6 +221,6 @@ export interface ContainerRuntime {
   readonly mounts?: HostMounts;
   /** Absent: it does not know what its containers use. */
   stats?(): Promise<RuntimeStats>;
-  /** Of a pod's containers. Absent: they keep nothing. */
+  /** Measures the storage of a pod's containers. The method is absent if containers store nothing. */
   containerStorage?(podUid: string): Promise<ContainerStorage[]>;
 }

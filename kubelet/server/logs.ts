@@ -165,7 +165,7 @@ async function* chosen(
   }
   let from: LogCursor | null = null;
   if (options.tailLines >= 0) {
-    // What is there now is at most one log file, so the lines kept are bounded by it.
+    // At most one log file is read here, which bounds the lines that are kept.
     const last: LogLine[] = [];
     from = await logEnd(runtime, id, (lines) => {
       for (const line of lines) if (line.timeMs >= options.sinceMs) last.push(line);

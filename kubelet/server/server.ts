@@ -23,7 +23,7 @@ export interface PodView {
 }
 
 export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "metrics"> {
-  /** Whose metrics these are, for {@linkcode auth}; "": those of all nodes. */
+  /** The node that {@linkcode auth} authorizes requests for metrics against; "" stands for all nodes. */
   readonly nodeName: string;
   /** Says who beside the allowed peers may read metrics. */
   readonly auth: DelegatedAuth;

@@ -49,7 +49,7 @@ class FakeClient {
 }
 
 interface Setup {
-  /** What somebody was asked to allow. */
+  /** The permissions that the server has asked about. */
   readonly asked: readonly string[];
   readonly ask: (
     path: string,

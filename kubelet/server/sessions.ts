@@ -25,7 +25,7 @@ export interface Refused {
   readonly refusal: string;
 }
 
-/** What a request asks to be upgraded to. */
+/** The protocol that a request asks to be upgraded to. */
 type Asked = "websocket" | "spdy" | null;
 
 function askedFor(request: Request): Asked {

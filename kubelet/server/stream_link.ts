@@ -8,7 +8,7 @@ export const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, c
 
 /** An exec or attach session's way to its client, whatever is spoken there: messages of v5.channel.k8s.io. */
 export interface StreamLink {
-  /** Whoever carries messages waits for what this returns before it takes the next. */
+  /** Receives a message. The link waits for the returned promise before it takes the next. */
   onMessage: (message: Uint8Array) => Promise<void> | void;
   onClose: () => void;
   /** Resolves when the buffer can take more; drops what comes after the end. */
@@ -37,7 +37,7 @@ export function channelLink(channel: WebSocketChannel, timers: Timers): StreamLi
   return link;
 }
 
-/** What of a WebSocket's sub-protocol makes a difference. */
+/** The properties in which the WebSocket sub-protocols differ. */
 export interface ChannelProtocol {
   readonly name: string;
   readonly base64: boolean;

@@ -90,7 +90,10 @@ function parseJsonOrYaml(text: string): { readonly value: unknown } {
   }
 }
 
-/** By its byte order mark, or by where the zeros of its first character are: that is ASCII in every manifest. */
+/**
+ * Decodes a manifest. UTF-16 is told by its byte order mark, or by a zero byte in its first character, which is ASCII
+ * in every manifest.
+ */
 function textOf(bytes: Uint8Array): string {
   const [first = 0, second = 0] = bytes;
   const isMarked = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);

@@ -31,7 +31,7 @@ interface Described {
 export class Manifests {
   readonly #config: ManifestsConfig;
   readonly #deps: ManifestsDeps;
-  /** By path. */
+  /** The pod that each manifest describes, by its path. */
   #described = new Map<string, Readonly<PodObject>>();
   #refused = new Map<string, string>();
   #watch: DiskWatch | null = null;
@@ -99,7 +99,7 @@ export class Manifests {
         if (pod !== null) found.push({ path, pod });
       } catch (error) {
         refused.set(path, errorMessage(error));
-        // What it described stays until it is looked at again.
+        // The pod of an unreadable file stays until the file is read again.
         const before = this.#described.get(path);
         if (before === undefined || this.#refused.has(path)) continue;
         found.push({ path, pod: before });

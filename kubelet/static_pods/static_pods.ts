@@ -89,7 +89,7 @@ export class StaticPods {
 
   mirrorDeleted(mirror: Readonly<PodObject>): void {
     const state = this.#stateOf(mirror);
-    // Its replacement may already exist.
+    // A new mirror pod may already have replaced the deleted one.
     if (state.mirror?.metadata?.uid === mirror.metadata?.uid) this.#forgetMirror(state);
     this.#syncWorker(state);
   }

@@ -4,7 +4,7 @@ import type { Disk, FileKind } from "../../platform/mod.ts";
 import { resolveLinks } from "../files.ts";
 import { VolumeError } from "./types.ts";
 
-/** What each `type` demands, in upstream's words. */
+/** The kind of file that each `type` demands, with upstream's wording for the error. */
 const demands: Readonly<Record<string, { readonly kind: FileKind; readonly words: string }>> = {
   Directory: { kind: "directory", words: "a directory" },
   DirectoryOrCreate: { kind: "directory", words: "a directory" },

@@ -7,7 +7,7 @@ import { replaceFile, resolveLinks } from "../files.ts";
 const kernelPaths = ["/proc", "/sys", "/dev", "/lib/modules", "/usr/lib/modules"];
 const directories = ["", "/etc", "/home", "/mnt", "/opt", "/run", "/srv", "/tmp", "/var", "/var/lib"];
 
-/** What manifests expect to find on any node. Idempotent. */
+/** Creates the directories and files that manifests expect on any node. Idempotent. */
 export async function createNodeRoot(disk: Disk, root: string, nodeName: string): Promise<void> {
   // The last that is written.
   if (await disk.inspect(`${root}/etc/hostname`) !== null) return;

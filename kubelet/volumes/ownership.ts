@@ -57,7 +57,7 @@ async function isOfGroup(disk: Disk, path: string, gid: number): Promise<boolean
   return (info.mode & needed) === needed;
 }
 
-/** What to add to the message of a chown that failed for an id which a rootless cluster does not have; "" for others. */
+/** Returns a hint for a chown that failed because a rootless cluster lacks the ID, and "" for any other error. */
 export async function idsHint(disk: Disk, message: string): Promise<string> {
   if (!/set the owner of .*(invalid argument|EINVAL)/i.test(message)) return "";
   const rangesIn = async (name: string) => {

@@ -23,7 +23,7 @@ interface Slot {
   isStale?: boolean;
   /** Kept until it is certified: an RSA key takes seconds to make. */
   next?: Awaited<ReturnType<Certificates["makeKey"]>>;
-  /** Of the request that waits for its answer. */
+  /** The name of the PodCertificateRequest that waits for its answer. */
   requestName?: string;
   /** A signer's refusal is final for the pod. */
   refusal?: string;

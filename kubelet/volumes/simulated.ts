@@ -7,7 +7,7 @@ import { emptyTree } from "../disk_meter.ts";
 import { find } from "./sources.ts";
 import { type ReadyVolume, VolumeError, type Volumes } from "./types.ts";
 
-/** What every pod has, and thousands of simulated pods need not ask for each. */
+/** Every pod has a token volume of this prefix, and thousands of simulated pods need not each request a token. */
 const tokenVolumePrefix = "kube-api-access-";
 
 /** Volumes that nobody reads: only what they are made of has to be there, once. */

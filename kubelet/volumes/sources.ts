@@ -35,7 +35,7 @@ export interface SourceDeps {
   readonly podCertificates: PodCertificates | undefined;
 }
 
-/** Of a volume that is made of API objects. @throws VolumeError */
+/** Returns the files of a volume that is made of API objects. @throws VolumeError */
 export async function filesOf(
   pod: Readonly<Pod>,
   volume: Volume,

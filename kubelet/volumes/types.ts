@@ -25,7 +25,7 @@ export interface VolumeContext {
 export type ReadyVolume =
   /** `readOnly`: nobody may write to it, whatever the container says. */
   | { readonly kind: "path"; readonly path: string; readonly readOnly: boolean }
-  /** Of `volumeMode: Block`. */
+  /** A volume with `volumeMode: Block`. */
   | { readonly kind: "device"; readonly path: string; readonly readOnly: boolean }
   /** The files of an image, which the runtime shows. */
   | { readonly kind: "image"; readonly reference: string; readonly pullPolicy?: string };
@@ -34,8 +34,8 @@ export interface Volumes {
   /** Makes what is missing, brings the rest up to date. @returns volumes by name; throws VolumeError */
   setUp(pod: Readonly<Pod>, context: VolumeContext): Promise<ReadonlyMap<string, ReadyVolume>>;
   /**
-   * What {@linkcode setUp} has found a moment ago: a sandbox and its containers start one after the other, with the same
-   * volumes. Null: it is to be called.
+   * Returns the result of a recent {@linkcode setUp}, since a sandbox and its containers start one after the other with
+   * the same volumes. Null means that `setUp` has to be called.
    */
   recent(pod: Readonly<Pod>): ReadonlyMap<string, ReadyVolume> | null;
   /** Where a mount's `subPath` lies, made when it is missing. @throws Error in words for the user */
@@ -44,7 +44,7 @@ export interface Volumes {
   isStale(pod: Readonly<Pod>): boolean;
   /** Makes every token and pod certificate stale, because a clock has stepped. */
   expireCredentials(): void;
-  /** What lies in a volume that is the pod's own. */
+  /** Measures one of the pod's own volumes. */
   used(podUid: string, volume: string): Promise<TreeSize>;
   /** Gives back to their drivers the volumes of a pod that runs no more. Idempotent. @throws while a driver fails */
   release(podUid: string): Promise<void>;

@@ -47,7 +47,7 @@ export interface VolumesDeps {
 /** Every volume of the node's pods, in `pods/UID/volumes/NAME` of the kubelet's directory or where it says itself. */
 export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes {
   const { client, disk, clock, mounts, hasOwners, csi, podCertificates } = deps;
-  /** By pod: what was found when. */
+  /** The volumes that were last set up for each pod, and when. */
   const known = new Map<
     string,
     { readonly at: number; readonly marks: string; readonly volumes: ReadonlyMap<string, ReadyVolume> }
@@ -146,7 +146,10 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     return { kind: "path", path: source.path, readOnly: false };
   }
 
-  /** What a driver's pod mounts below the worker's directory must reach the machine, and other pods from there. */
+  /**
+   * Prepares a hostPath volume. Mounts that a driver's pod makes below the worker's directory must reach the machine,
+   * and other pods from there.
+   */
   async function ofHost(pod: Readonly<Pod>, name: string, source: HostPathVolumeSource): Promise<ReadyVolume> {
     const logs = /^\/var\/log(\/(?:pods|containers)(?:\/.*)?)?\/?$/.exec(source.path);
     if (logs !== null) return await onHost(name, { ...source, path: varLogOf(dataDirectory) + (logs[1] ?? "") });
@@ -283,7 +286,10 @@ function hasAddress(pod: Readonly<Pod>): boolean {
   });
 }
 
-/** What a volume in memory may hold: never more than the node or the pod may use. Infinity: nothing bounds it. */
+/**
+ * Returns the size of a volume in memory, which is never more than the node or the pod may use. Infinity means no
+ * limit.
+ */
 function memorySize(pod: Readonly<Pod>, sizeLimit: string | undefined, context: VolumeContext): number {
   const bounds = [parseInteger(context.allocatable.memory ?? "0"), parseInteger(sizeLimit ?? "0")];
   const everyLimited = (pod.spec?.containers ?? []).every((each) => each.resources?.limits?.memory !== undefined);

@@ -3,12 +3,12 @@ import { podRequests } from "../../../api/pods.ts";
 import { integerValue } from "../../../api/quantity.ts";
 import type { Starved } from "./thresholds.ts";
 
-/** What a pod uses, as far as that is known. */
+/** A pod's resource usage. A field is absent if it was not measured. */
 export interface PodUsage {
   /** The working set. */
   readonly memoryBytes?: number;
   readonly processes?: number;
-  /** What containers wrote outside of volumes, their logs, and volumes on the disk that are the pod's own. */
+  /** The size of the containers' writable layers and logs, and of the pod's own volumes on the disk. */
   readonly diskBytes?: number;
   readonly diskFiles?: number;
   readonly containers: readonly ContainerUsage[];

@@ -4,11 +4,11 @@ import { canonicalQuantity, formatQuantity, integerValue, parseInteger } from ".
 
 const storage = "ephemeral-storage";
 
-/** What lies on the node's disk for a pod, in bytes. */
+/** A pod's use of the node's disk, in bytes. */
 export interface PodStorage {
   /** Volumes that are its own, by name; those in memory are none. */
   readonly volumes: ReadonlyMap<string, number>;
-  /** What containers wrote outside of volumes, and their logs. */
+  /** The size of each container's writable layer and logs. */
   readonly containers: readonly { readonly name: string; readonly bytes: number }[];
 }
 

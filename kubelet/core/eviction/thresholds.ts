@@ -1,6 +1,6 @@
 import { parseInteger, tryParseQuantity } from "../../../api/quantity.ts";
 
-/** What a node may run out of, as its condition and messages call it. */
+/** The eviction signals, with the node condition and the resource name that each is reported under. */
 export const signals = {
   "memory.available": { condition: "MemoryPressure", resource: "memory" },
   "nodefs.available": { condition: "DiskPressure", resource: "ephemeral-storage" },
@@ -32,7 +32,7 @@ export type Observations = ReadonlyMap<Signal, Observation>;
 export const defaultThresholds =
   "memory.available<100Mi,nodefs.available<10%,nodefs.inodesFree<5%,imagefs.available<15%,imagefs.inodesFree<5%";
 
-/** Of a simulated node, which never runs out of anything: a tenth of its disk is not for pods. */
+/** A simulated node never runs out of anything, but keeps a tenth of its disk from pods. */
 export const simulatedThresholds = "nodefs.available<10%";
 
 /**
@@ -84,7 +84,7 @@ export function thresholdAmount({ amount, isShare }: Threshold, { capacity }: Ob
   return isShare ? Math.floor(capacity * amount) : amount;
 }
 
-/** Those that are crossed, memory before all else. */
+/** Returns the thresholds that are crossed, with memory first. */
 export function crossed(thresholds: readonly Threshold[], observations: Observations): Threshold[] {
   const isCrossed = (threshold: Threshold) => {
     const observation = observations.get(threshold.signal);

@@ -15,13 +15,13 @@ export interface BuiltInConfig {
   /** Absolute, its own. */
   readonly directory: string;
   readonly denoPath: string;
-  /** What `deno bundle` needs to find its cache: HOME, DENO_DIR. */
+  /** The variables by which `deno bundle` finds its cache: HOME and DENO_DIR. */
   readonly denoEnv: Readonly<Record<string, string>>;
 }
 
 export type BuiltInDeps = Pick<Platform, "disk" | "processes" | "timers" | "log">;
 
-/** What a container of a built-in image consists of. */
+/** The rootfs and the mounts of a container of a built-in image. */
 export interface BuiltInRoot {
   readonly root: RootSpec;
   readonly mounts: readonly MountSpec[];

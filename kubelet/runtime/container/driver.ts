@@ -62,7 +62,7 @@ export interface ContainerRuntimeConfig extends LocalRuntimeConfig {
   readonly marks?: Readonly<Record<string, string>>;
   /** Absolute path of the Deno executable that runs the built-in images. */
   readonly denoPath: string;
-  /** What Deno needs to find its cache when it bundles a built-in image. */
+  /** The variables by which Deno finds its cache when it bundles a built-in image. */
   readonly denoEnv?: Readonly<Record<string, string>>;
   readonly processor: "x86_64" | "aarch64";
   /** Images that are part of the program, beside those that every kubelet has. */
@@ -420,7 +420,7 @@ function sandboxDirectory(podDirectory: string, { attempt }: Sandbox): string {
   return `${podDirectory}/sandbox-${attempt}`;
 }
 
-/** What CNI plug-ins are told of a pod, by the names that all runtimes use. */
+/** Returns the CNI arguments that describe a pod, under the names that all runtimes use. */
 function argumentsOf({ id, podUid, namespace, name }: Sandbox): Record<string, string> {
   return {
     K8S_POD_NAMESPACE: namespace,

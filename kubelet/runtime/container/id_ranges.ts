@@ -6,8 +6,8 @@ import { RuntimeError } from "../types.ts";
 import type { Found } from "./images.ts";
 
 /**
- * Whose ids containers have: all of the machine's; in an ordinary user's cluster 65,537, where the machine sets a range of
- * them aside for the user, or the user's own alone.
+ * The user IDs that containers can have: all of the machine's; in a rootless cluster 65,537 if the user has a
+ * subordinate range; or else the user's own alone.
  */
 export type IdRange = "machine" | "range" | "one";
 

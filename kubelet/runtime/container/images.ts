@@ -4,10 +4,10 @@ import { type BuiltInImage, builtInImage, type ImageHost } from "../process/imag
 import { type ImageInfo, RuntimeError } from "../types.ts";
 import { inContainer } from "./built_in.ts";
 
-/** What a container is made of, wherever its image comes from. */
+/** An image that was found, whether built in or in the image store. */
 export interface Found {
   readonly id: string;
-  /** What a pod's status says of it: where it was pulled from, by digest; else its id. */
+  /** The image's reference for the pod's status: its source with the digest if it was pulled, or else its ID. */
   readonly reference: string;
   readonly root: RootSpec;
   readonly config: ImageConfig;

@@ -21,7 +21,7 @@ export class NodeNamespace {
   readonly #network: NodeNetwork;
   readonly #deps: Deps;
   readonly #mutex = new Mutex();
-  /** By sandbox. */
+  /** The host ports of each sandbox. */
   readonly #hostPorts = new Map<string, readonly number[]>();
   #holder: ProcessId | null = null;
   #timer: Timer | null = null;

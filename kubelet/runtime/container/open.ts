@@ -3,7 +3,7 @@ import type { Archives, Platform } from "../../../platform/mod.ts";
 import type { LocalRuntime } from "../local/runtime.ts";
 import { type ContainerRuntimeConfig, createContainerRuntime } from "./driver.ts";
 
-/** What the workers of a machine have in common, and share with others. */
+/** The resources that all workers of a machine share. */
 export interface ContainerParts
   extends
     Pick<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "denoEnv" | "ids" | "servedPorts" | "marks"> {

@@ -36,13 +36,13 @@ const usual: ContainerIsolation = {
   oomScoreAdj: 0,
 };
 
-/** What can be said of a container before there is a place for it. @throws {RuntimeError} */
+/** Checks a container's command and user before anything is created for it. @throws {RuntimeError} */
 export function checkProgram(config: ContainerConfig, image: Found, users: UserFinder): void {
   argvOf(config, image);
   userOf(config.isolation ?? usual, image, users);
 }
 
-/** What a container runs, as whom, and what it may do: its spec over its image. @throws {RuntimeError} */
+/** Plans a container's command, user and privileges. Its spec overrides its image's defaults. @throws {RuntimeError} */
 export async function planProgram(place: ContainerInstance, image: Found, deps: ProgramDeps): Promise<PlannedProgram> {
   const { config, sandbox } = place;
   const isolation = config.isolation ?? usual;

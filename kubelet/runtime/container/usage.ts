@@ -3,7 +3,7 @@ import { fromUtf8 } from "../../../base/bytes.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import type { InterfaceStats, UsageStats } from "../host_types.ts";
 
-/** What a cgroup counted; what its kernel does not count is left out. */
+/** Converts a cgroup's counters, and leaves out those that its kernel lacks. */
 export function usageOf(stats: CgroupStats): UsageStats {
   const { cpuNanoseconds, memoryUsageBytes, memoryWorkingSetBytes, memoryRssBytes, pids } = stats;
   return {
@@ -21,7 +21,7 @@ export function usageOf(stats: CgroupStats): UsageStats {
   };
 }
 
-/** Of the network that a process is in, without its loopback. */
+/** Reads the interfaces of a process's network namespace, without the loopback. */
 export async function readInterfaces(disk: Disk, pid: number): Promise<InterfaceStats[]> {
   return interfacesOf(fromUtf8(await disk.readFile(`/proc/${pid}/net/dev`)));
 }

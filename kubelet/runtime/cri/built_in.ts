@@ -36,7 +36,7 @@ export class CriBuiltIns {
     return found === null || found.entrypoint.length === 0 ? null : { ...found, hasHostPrograms: false };
   }
 
-  /** What the runtime is told in the place of `config`. */
+  /** Returns the configuration that the CRI runtime gets in the place of `config`. */
   async configOf(
     config: ContainerConfig,
     image: BuiltInImage,

@@ -42,7 +42,7 @@ type CriResponse<M extends CriMethod> = CriMessage<typeof methods[M][1]>;
 export interface CriClient {
   /** @throws {GrpcError} */
   call<M extends CriMethod>(method: M, request: Request<M>, timeoutMs?: number): Promise<CriResponse<M>>;
-  /** Of containers, as they happen. @param onEnd once, whatever ended them */
+  /** Streams containers' events as they happen. @param onEnd once, whatever ended them */
   events(
     onEvent: (event: CriMessage<"ContainerEventResponse">) => void,
     onEnd: (error: GrpcError | null) => void,

@@ -23,7 +23,7 @@ export interface KnownContainer extends RuntimeContainer {
   readonly tty: boolean;
 }
 
-/** What a container whose end nobody saw is said to have ended with. */
+/** A container whose end nobody saw is reported with this exit code and reason. */
 const unknownEnd = { exitCode: 137, reason: "ContainerStatusUnknown" } as const;
 
 /**
@@ -35,7 +35,7 @@ export class ContainerWatch {
   readonly #client: CriClient;
   readonly #deps: Pick<Platform, "timers" | "log">;
   readonly #known = new Map<string, { readonly state: number; readonly container: KnownContainer }>();
-  /** What was there at the last look, and whose it was. */
+  /** The containers that the last listing showed, each with the pod that it belongs to. */
   #seen = new Map<string, string>();
   #onChange: (podUid: string) => void = () => {};
   #looking: Promise<void> | null = null;

@@ -7,7 +7,10 @@ export const podUidLabel = "io.kubernetes.pod.uid";
 export const containerNameLabel = "io.kubernetes.container.name";
 const clusterLabel = "sauropod.dev/cluster";
 const nodeLabel = "sauropod.dev/node";
-/** What a sandbox was made from. CRI wants it again with each of its containers, also from a kubelet that is new. */
+/**
+ * This annotation stores a sandbox's configuration. CRI wants that again with each container, also from a restarted
+ * kubelet.
+ */
 export const configAnnotation = "sauropod.dev/sandbox";
 /** On containers whose input is open, and that have a terminal. */
 export const stdinAnnotation = "sauropod.dev/stdin";
@@ -16,7 +19,7 @@ export const ttyAnnotation = "sauropod.dev/tty";
 export const imageAnnotation = "sauropod.dev/image";
 export const imageIdAnnotation = "sauropod.dev/image-id";
 
-/** Whose a pod is: several kubelets may share a runtime. */
+/** The owner of a pod in the runtime, which several kubelets may share. */
 export interface PodOwner {
   readonly cluster: string;
   /** Absent: of any node. */
@@ -37,7 +40,7 @@ export function podLabels({ name, namespace, podUid }: SandboxConfig, owner: Pod
   return [...pairsOf({ [podNameLabel]: name, [podNamespaceLabel]: namespace }), ...selectorOf(owner, podUid)];
 }
 
-/** What finds the pods of an owner, or one of them. */
+/** Returns the label selector for the pods of an owner, or for one of them. */
 export function selectorOf({ cluster, node }: PodOwner, podUid?: string): Pairs {
   return pairsOf({
     [clusterLabel]: cluster,

@@ -10,5 +10,5 @@ export const relistMs = 1_000;
 export const eventsRetryMs = 5_000;
 /** How often logs are looked at for their size. */
 export const logRotationMs = 10_000;
-/** What the runtime says of a command's end. */
+/** The size limit of the status that the runtime sends when a command ends. */
 export const maxStatusBytes = 64 * 1024;

@@ -15,7 +15,7 @@ export interface LogLocation {
 export class LogFiles {
   readonly #disk: Disk;
   readonly #place: LogLocation;
-  /** Of the file that is written to; null before the directory was looked at. */
+  /** The generation of the file that is being written; null until the directory has been read. */
   #generation: number | null = null;
 
   constructor(place: LogLocation, disk: Disk) {
@@ -60,7 +60,7 @@ export class LogFiles {
     }
   }
 
-  /** Of all its files. */
+  /** Returns the total size of the log's files. */
   async size(): Promise<number> {
     const { directory, name } = this.#place;
     const names = (await listIfPresent(this.#disk, directory)).filter((each) =>

@@ -6,7 +6,7 @@ import { type InputOf, type MessageOf, protobufCodec } from "../../../base/proto
  */
 const schema = {
   Pair: { key: [1, "string"], value: [2, "string"] },
-  /** What calls answer that only succeed. */
+  /** The response of calls that return nothing. */
   Empty: {},
   AttachRequest: {
     container_id: [1, "string"],
@@ -334,7 +334,7 @@ export const protocols = { TCP: 0, UDP: 1, SCTP: 2 } as const;
 export const propagations = { None: 0, HostToContainer: 1, Bidirectional: 2 } as const;
 export const profileTypes = { RuntimeDefault: 0, Unconfined: 1, Localhost: 2 } as const;
 export const groupsPolicies = { Merge: 0, Strict: 1 } as const;
-/** By the name without SIGNAL_. */
+/** The signals' numbers in CRI, by their names without the prefix SIGNAL_. */
 export const signals = {
   RUNTIME_DEFAULT: 0,
   SIGABRT: 1,

@@ -5,9 +5,9 @@ import type { SandboxConfig } from "../types.ts";
 import { type CriClient, isUnimplemented } from "./client.ts";
 import { cgroupDrivers, type CriMessage } from "./messages.ts";
 
-/** What holds all containers of a pod together: as with upstream, the kubelet makes it and the runtime is told of it. */
+/** The cgroups that hold all containers of a pod. As upstream, the kubelet creates each and names it to the runtime. */
 export interface PodCgroups {
-  /** Of the sandbox's configuration; "": where the runtime likes. */
+  /** Returns the cgroup parent for the sandbox's configuration; "" leaves the choice to the runtime. */
   parentOf(config: SandboxConfig): string;
   create(config: SandboxConfig): Promise<void>;
   /** An earlier kubelet made it. */
@@ -37,7 +37,7 @@ export async function openPodCgroups(
   deps: Pick<Platform, "disk" | "timers" | "log">,
 ): Promise<PodCgroups> {
   if (await usesSystemd(client)) return { ...noPodCgroups, parentOf: () => systemdParent };
-  // Whoever runs there is the runtime's to end.
+  // The runtime ends the processes in these cgroups, so the kubelet sends no signals.
   const cgroups: Cgroups = await openCgroups({ ...deps, signal: () => Promise.resolve() });
   for (const note of cgroups.notes) deps.log.info(note);
   if (cgroups.version === null) return noPodCgroups;

@@ -230,7 +230,7 @@ export class CriRuntime implements ContainerRuntime {
     return attached.stdin;
   }
 
-  /** Of whoever attached last. */
+  /** Resizes the terminal of the client that attached last. */
   async resizeTerminal(id: string, size: TerminalSize): Promise<void> {
     await this.#attached.get(id)?.resize(size);
   }

@@ -42,7 +42,7 @@ export function criSandbox(config: SandboxConfig, place: CriSandboxOptions): Cri
   };
 }
 
-/** Whose namespaces the containers of a pod are in. */
+/** Says for each namespace whether a pod's containers use the node's, the pod's or their own. */
 export function namespacesOf(hostNetwork: boolean, isolation?: SandboxIsolation): CriInput<"NamespaceOption"> {
   const pid = isolation?.hostPid ? "node" : isolation?.sharePid ? "pod" : "container";
   return {

@@ -20,7 +20,7 @@ export class Sandboxes {
   readonly #config: SandboxesConfig;
   readonly #client: CriClient;
   readonly #disk: Disk;
-  /** What never changes of one, by id; forgotten with it. */
+  /** The immutable facts of each sandbox, by its ID. An entry is removed with its sandbox. */
   readonly #known = new Map<string, { readonly config: SandboxConfig; readonly ip: string }>();
 
   constructor(config: SandboxesConfig, client: CriClient, disk: Disk) {
@@ -38,7 +38,7 @@ export class Sandboxes {
       if (status === undefined) throw new TypeError(`the runtime returned no status for sandbox ${id}`);
       return await this.#sandboxOf(status);
     } catch (error) {
-      // Of the plugin that gives addresses out, host-local.
+      // The text is that of host-local, the CNI plug-in that allocates addresses.
       throw refusal(error, /no IP addresses available/.test(String(error)) ? "exhausted" : "failed");
     }
   }
@@ -76,7 +76,7 @@ export class Sandboxes {
     });
   }
 
-  /** What the last sandbox of a pod leaves. */
+  /** Removes a pod's cgroup and logs once its last sandbox has gone. */
   async cleanUp(config: SandboxConfig): Promise<void> {
     if ((await this.list(config.podUid)).length > 0) return;
     await this.#config.cgroups.remove(config);

@@ -6,7 +6,7 @@ import type { CriMessage } from "./messages.ts";
 
 type Count = CriMessage<"UInt64Value"> | undefined;
 
-/** What all containers and pods of this kubelet use. */
+/** Reads the usage of all containers and pods of this kubelet. */
 export async function readStats(client: CriClient, owner: PodOwner, takenAtMs: number): Promise<RuntimeStats> {
   const filter = { label_selector: selectorOf(owner) };
   const [containers, sandboxes] = await Promise.all([

@@ -52,7 +52,7 @@ export async function execSession(http: HttpClient, url: string, options: ExecOp
 
 export interface AttachedInput {
   readonly stdin: WritableStream<Uint8Array>;
-  /** Of the container's terminal, if it has one. */
+  /** Resizes the container's terminal, if it has one. */
   resize(size: TerminalSize): Promise<void>;
 }
 
@@ -120,7 +120,7 @@ function readableOf(stream: SpdyStream): ReadableStream<Uint8Array> {
       if (chunk === null) controller.close();
       else controller.enqueue(chunk);
     },
-    // What nobody reads would stop all streams of the connection.
+    // A cancelled stream is drained, because unread data would block all streams of the connection.
     cancel: () => void readAll(stream),
   }, { highWaterMark: 0 });
 }

@@ -95,7 +95,7 @@ export class LogPump {
 
   async read(cursor: LogCursor | null): Promise<LogChunk> {
     const { disk } = this.#deps;
-    // Who follows a quiet log asks ten times a second.
+    // A client that follows a quiet log asks ten times a second, so this case reads no file.
     if (cursor?.generation === this.#generation && cursor.offset === this.#logBytes) {
       return { bytes: emptyBytes, cursor };
     }
@@ -113,7 +113,7 @@ export class LogPump {
     }
   }
 
-  /** Of the log, its rotated files, and the raw output. */
+  /** Returns the total size of the log, its rotated files, and the raw output. */
   async size(): Promise<number> {
     const paths = [...this.#logFiles(), ...streams.map((stream) => `${this.#directory}/${stream}`)];
     const found = await Promise.all(paths.map((path) => this.#deps.disk.stat(path)));

@@ -6,7 +6,7 @@ import type { UsageStats } from "../../core/usage_types.ts";
 /** USER_HZ is 100 on every processor that Deno runs on. */
 const tickMicros = 10_000;
 
-/** What processes use with their groups and descendants, by /proc: for where there is no cgroup to ask. */
+/** Measures processes with their groups and descendants through /proc, for hosts without cgroups. */
 export class ProcessUsage {
   readonly #disk: Disk;
   /** All containers are asked about at once, and share one walk. */

@@ -6,7 +6,7 @@ import type { ContainerConfig, RuntimeContainer } from "../types.ts";
 import type { ContainerProcess, SandboxRecord } from "./driver.ts";
 
 /**
- * What is written down, so that the next kubelet finds its containers:
+ * These records let the next kubelet find its containers:
  *
  *     pods/UID/sandbox-ATTEMPT.json                  a SandboxRecord
  *     pods/UID/containers/NAME/ATTEMPT/

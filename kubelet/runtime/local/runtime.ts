@@ -49,14 +49,14 @@ interface Live {
   readonly pump: LogPump;
   /** Null before its start. */
   handle: Handle | null;
-  /** Of a container that is not our child: when it is looked for next. */
+  /** The timer for the next check on a container that is not this process's child. */
   poll: Timer | null;
   /** It was told to end, and somebody waits for that. */
   isAwaited: boolean;
   readonly ended: PromiseWithResolvers<void>;
   /** Execs under way: they end with the container. */
   readonly sessions: Set<ExecSession>;
-  /** Of those who follow its log: each resolves when one has done. */
+  /** The clients that follow the container's log. Each promise resolves when one has finished. */
   readonly readers: Set<Promise<void>>;
   /** The last write of container.json. */
   readonly saves: Mutex;
@@ -86,7 +86,7 @@ export class LocalRuntime implements ContainerRuntime {
   readonly #addresses: AddressPool;
   readonly #meter: DiskMeter;
   readonly #logs: PodLogs;
-  /** By sandbox: two that stop it at once would both free its address. */
+  /** Serializes the calls for each sandbox, since two that stop it at once would both free its address. */
   readonly #mutex = new KeyedMutex();
   readonly #sandboxes = new Map<string, Mutable<SandboxRecord>>();
   readonly #containers = new Map<string, Live>();
@@ -114,7 +114,7 @@ export class LocalRuntime implements ContainerRuntime {
     await this.#logs.open();
     await this.#driver.start();
     const found = await readPods(disk, this.#config.dataDirectory);
-    // What is wrong with one pod must not keep the kubelet from starting.
+    // A problem with one pod must not keep the kubelet from starting.
     const report = (pod: Sandbox) => (error: unknown) => {
       this.#deps.log.error("failed to adopt a running pod", {
         pod: `${pod.namespace}/${pod.name}`,
@@ -124,7 +124,7 @@ export class LocalRuntime implements ContainerRuntime {
     for (const sandbox of found.sandboxes) await this.#adoptSandbox({ ...sandbox }).catch(report(sandbox));
     for (const { stored, process, directory } of found.containers) {
       const sandbox = this.#sandboxes.get(stored.container.sandboxId);
-      // Its sandbox was removed while an earlier kubelet died.
+      // The container's sandbox was removed while an earlier kubelet died.
       if (sandbox === undefined) continue;
       await this.#adopt(
         { ...stored.container },
@@ -408,11 +408,11 @@ export class LocalRuntime implements ContainerRuntime {
       ...["hostname", "resolv.conf"].map((name) => `${pod}/sandbox-${sandbox.attempt}/${name}`),
     ];
     const sizes = await Promise.all(paths.map(async (path) => (await this.#deps.disk.stat(path))?.size ?? 0));
-    // What the kubelet itself writes is far less, and is not the pod's doing.
+    // The kubelet's own writes to these files are far smaller, and are not charged to the pod.
     return sizes.filter((size) => size > limits.maxTerminationMessageBytes).reduce((sum, size) => sum + size, 0);
   }
 
-  /** Of what runs. Pods that end meanwhile are left out. */
+  /** Measures the running sandboxes and containers. Pods that end meanwhile are left out. */
   async #stats(): Promise<RuntimeStats> {
     const sandboxes = [...this.#sandboxes.values()].filter(({ state }) => state === "ready");
     const running = [...this.#containers.values()].filter(({ container }) => container.state === "running");
@@ -516,7 +516,7 @@ export class LocalRuntime implements ContainerRuntime {
     try {
       if (process !== null) live.handle = await this.#driver.adopt(instance, process);
     } catch (error) {
-      // Its image has gone, say. Without a handle it counts as killed, and its restart policy decides.
+      // The container's image may have gone. Without a handle it counts as killed, and its restart policy decides.
       log.warn("failed to adopt a container: killing it", { id: container.id, error: String(error) });
       await this.#driver.sweepUnstarted(instance);
     }
@@ -576,7 +576,7 @@ export class LocalRuntime implements ContainerRuntime {
     this.onChange(live.container.podUid);
   }
 
-  /** What the container left in its termination message file. */
+  /** Reads the container's termination message file. */
   async #terminationMessage(live: Live): Promise<string> {
     const path = this.#driver.terminationFile(live.instance);
     if (path === null) return "";

@@ -55,7 +55,7 @@ class ProcessDriver implements Driver {
   readonly #imageHost: ImageHost;
   /** Sandboxes in which something was started: only those are worth a search for what is left. */
   readonly #used = new Set<string>();
-  /** By sandbox, the process group of each of its containers that runs. */
+  /** The process groups of the running containers, by sandbox. */
   readonly #groups = new Map<string, Set<number>>();
   readonly #usage: ProcessUsage;
 

@@ -1,7 +1,7 @@
 import { programFile } from "../../../platform/program/mod.ts";
 import { parseImage } from "../../core/image.ts";
 
-/** What a container of an image runs when its spec does not say otherwise. */
+/** A built-in image, with the command that its containers run by default. */
 export interface BuiltInImage {
   /** The imageID of the status. */
   readonly id: string;
@@ -22,7 +22,7 @@ export interface Program {
   /** `sauropod.dev/dns` */
   readonly repository: string;
   readonly module: string;
-  /** Of Deno, beside those that every program gets. */
+  /** Deno's flags for this program, beside those that every program gets. */
   readonly flags: readonly string[];
   /** Directories that hold what the module imports. */
   readonly sources: readonly string[];

@@ -5,7 +5,7 @@ import { type ContainerConfig, RuntimeError } from "../types.ts";
 import type { BuiltInImage } from "./images.ts";
 import { defaultPath, run } from "../local/proc.ts";
 
-/** What to start, worked out of image, config and place. */
+/** The process to start, derived from the image, the container's configuration and its directory. */
 export interface Launch {
   readonly program: string;
   readonly args: readonly string[];

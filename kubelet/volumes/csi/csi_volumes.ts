@@ -36,7 +36,7 @@ export class CsiVolumes {
   readonly #mutex = new KeyedMutex();
   /** Unique names. */
   readonly #staged = new Set<string>();
-  /** By the id of the record. */
+  /** The published volumes, by the ID of their record. */
   readonly #published = new Map<string, Use>();
   /** Ids that are being tended or released in the background. */
   readonly #busy = new Set<string>();

@@ -75,7 +75,7 @@ export class Plugins {
     return found;
   }
 
-  /** Of two sockets of one driver, the one that answers counts. */
+  /** Returns one plug-in for each driver. If a driver has two sockets, the one that answers counts. */
   #all(...newer: Plugin[]): Plugin[] {
     const sockets = [...this.#sockets.values()].sort((a, b) => Number(a.isCurrent) - Number(b.isCurrent));
     const plugins = [...sockets.flatMap(({ plugin }) => plugin ?? []), ...newer];

@@ -18,7 +18,7 @@ import type { Tokens } from "../tokens.ts";
 import type { Plugin } from "./plugins.ts";
 import { pathsOf, type Publication } from "./records.ts";
 
-/** What a pod asks for. An inline volume is described as a PersistentVolume would be. */
+/** A CSI volume that a pod asks for. An inline volume is described as a PersistentVolume would be. */
 export interface WantedVolume {
   readonly pod: Readonly<Pod>;
   readonly name: string;
@@ -30,7 +30,7 @@ export interface WantedVolume {
 export interface Use extends WantedVolume {
   readonly publication: Publication;
   readonly terms: Readonly<CSIDriverSpec>;
-  /** What the driver answered when it attached the volume. */
+  /** The publish context that the driver returned when it attached the volume. */
   readonly attachment: Readonly<Record<string, string>>;
 }
 

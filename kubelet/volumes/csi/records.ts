@@ -6,7 +6,7 @@ import { listIfPresent } from "../../files.ts";
 /** One volume in one pod: all that it takes to undo that when pod, claim and volume are gone from the API. */
 export interface Publication {
   readonly podUid: string;
-  /** Of the PersistentVolume, or of an inline volume in the pod's spec. */
+  /** The name of the PersistentVolume, or of an inline volume in the pod's spec. */
   readonly name: string;
   readonly driver: string;
   readonly volumeHandle: string;
@@ -33,7 +33,10 @@ export function idOf({ podUid, name, isInline }: Publication): string {
   return `${podUid}-${digestOf(`${isInline} ${name}`).slice(0, 16)}`;
 }
 
-/** What drivers may have been asked for. It is on the disk before the first call, and until the last has succeeded. */
+/**
+ * The record of volumes that drivers may have been asked to publish. An entry is on the disk before the first call, and
+ * until the last has succeeded.
+ */
 export class Records {
   readonly #disk: Disk;
   readonly #directory: string;
