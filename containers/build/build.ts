@@ -23,9 +23,9 @@ export interface BuildRequest {
   /** Absolute: what COPY sees. */
   readonly directory: string;
   readonly dockerfile: string;
-  /** What stands in .dockerignore, or "". */
+  /** The content of .dockerignore, or "". */
   readonly ignore: string;
-  /** What to call it. */
+  /** The names that the built image gets. */
   readonly names: readonly string[];
   readonly args: ReadonlyMap<string, string>;
   /** A stage's name or number; "": the last one. */
@@ -43,7 +43,7 @@ export interface BuildParts {
   readonly archives: Archives;
   readonly images: ImageStore & ImageMaker;
   readonly platform: HostPlatform;
-  /** Its own, beside the images. */
+  /** The build's own working directory, beside the images. */
   readonly directory: string;
   /** Null: no container can run here, and no RUN. */
   readonly machine: Omit<BuildHost, "onOutput" | "directory" | "disk"> | null;
@@ -53,7 +53,7 @@ export interface BuildParts {
 /** Hears how a build goes. */
 export interface BuildReport {
   step(step: { readonly number: number; readonly total: number; readonly text: string }): void;
-  /** Of the last step. */
+  /** Reports how the last step was completed. */
   done(how: "cached" | "made"): void;
   output(bytes: Uint8Array): void;
   note(text: string): void;
@@ -107,7 +107,7 @@ class Build {
   readonly #done = new Map<Stage, StageState>();
   /** Declared so far, wherever. */
   readonly #declared: Set<string>;
-  /** Of steps, for whoever looks on. */
+  /** Numbers the steps for the progress report. */
   #number = 0;
   #total = 0;
 
@@ -231,7 +231,7 @@ class Build {
     return { state: new StageState(this.#buildContext, { document: { ...document, config }, layers }, args), triggers };
   }
 
-  /** Of a stage above this one, or of an image. */
+  /** Returns the plan of an earlier stage of that name, or else of the image. */
   async #planNamed(name: string, stage: Stage, line: number): Promise<ImagePlan> {
     const earlier = this.#stageNamed(name, this.#dockerfile.stages.indexOf(stage));
     return earlier === undefined ? await this.#planOf(name, line) : await this.#planOfStage(earlier, null);

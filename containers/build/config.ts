@@ -6,7 +6,7 @@ import type { Command, Instruction } from "./dockerfile/types.ts";
 /** `config` of an image's configuration, with what is in it that nobody here knows. */
 export type RunConfig = Readonly<Record<string, unknown>>;
 
-/** What an image that begins with nothing has, as docker makes them. */
+/** The configuration of an image that is built `FROM scratch`, as Docker makes it. */
 export const emptyConfig: RunConfig = {
   Env: ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
   WorkingDir: "/",
@@ -45,7 +45,7 @@ interface Context {
   readonly hasOwnCommand: boolean;
 }
 
-/** What an instruction changes of the configuration; null: it is none that only does that. @throws {BuildError} */
+/** Applies an instruction that only changes the configuration, and returns null for any other. @throws {BuildError} */
 export function changeConfig(config: RunConfig, instruction: Instruction, context: Context): RunConfig | null {
   const { expand } = context;
   switch (instruction.kind) {

@@ -74,7 +74,7 @@ export async function copyStep(
   }
 }
 
-/** What is unpacked, and what is copied as it is. */
+/** Separates the sources into archives that are unpacked and files that are copied as they are. */
 async function sorted(
   archives: BuildContext["archives"],
   sources: readonly CopySource[],
@@ -137,7 +137,7 @@ function sourcesIn(
     }
     const paths = sourcesOf(files, tarText(pattern), { deep: parents });
     if (!parents) return paths.map((path) => ({ files, path }));
-    // What stands before a `/./` is not kept.
+    // The part of the path before a `/./` is not kept.
     const dropped = pattern.includes("/./") ? cleaned(pattern.slice(0, pattern.indexOf("/./"))).length : 0;
     return paths.map((path) => ({ files, path, kept: pathParts(path).length - dropped }));
   });

@@ -1,7 +1,10 @@
-/** Of a Dockerfile, in UTF-16 code units. */
+/** The longest Dockerfile, in UTF-16 code units. */
 export const maxDockerfileLength = 1024 * 1024;
 
-/** Of one word with its variables put in: what the kernel takes as one argument. `ENV A=$A$A` doubles with every line. */
+/**
+ * The longest word after variable expansion, which is the kernel's limit for one argument. `ENV A=$A$A` doubles with
+ * every line.
+ */
 export const maxWordLength = 128 * 1024;
 
 /** In `${A#pattern}` and the like: matching costs its length times the value's. */
@@ -10,7 +13,7 @@ export const maxPatternLength = 1024;
 /** `${A:-${B:-...}}` within each other. */
 export const maxNesting = 50;
 
-/** Of a stage's instructions, and of stages. */
+/** The limit on a stage's instructions, and on the number of stages. */
 export const maxInstructions = 10_000;
 
 /** Links that lead to each other on the way to a file: as many as the kernel follows. */

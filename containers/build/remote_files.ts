@@ -18,8 +18,9 @@ export function isRemote(source: string): boolean {
 }
 
 /**
- * What of an instruction's sources is on other machines. With a checksum it is fetched when its step is carried out;
- * without one at once, for only so is it known whether it is what it was. @throws {BuildError | ImageError}
+ * Returns an instruction's remote sources. One with a checksum is fetched when its step runs; one without is fetched at
+ * once, because only its content tells whether the cached step is still valid.
+ * @throws {BuildError | ImageError}
  */
 export async function remoteFilesOf(
   { parts, openLayer }: BuildContext,

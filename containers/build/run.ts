@@ -26,7 +26,7 @@ export interface CommandParts {
 
 export interface CommandSpec {
   readonly line: number;
-  /** Its own, on the disk of the layers. */
+  /** The command's own working directory, on the file system of the layers. */
   readonly directory: string;
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;

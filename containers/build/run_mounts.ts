@@ -16,7 +16,7 @@ import type { BuildContext, StageState } from "./stage.ts";
 
 /** One `RUN --mount`, with its variables replaced. Nothing is on the disk before `create`. */
 export interface PreparedMount {
-  /** What of it the command's result depends on. Never a secret's content. */
+  /** The mount's contribution to the step's cache key. It never includes a secret's content. */
   readonly key: unknown;
   readonly env?: Readonly<Record<string, string>>;
   /** The name of a lock that the command must hold. */
@@ -31,7 +31,7 @@ export interface MountContext {
   readonly line: number;
   readonly disk: Disk;
   readonly cachesDirectory: string;
-  /** Of a stage or an image; "": the build context. */
+  /** Returns the files of a stage or an image, or of the build context for "". */
   filesOf(from: string): Promise<SourceFiles>;
 }
 

@@ -15,7 +15,7 @@ import { systemPaths } from "./written.ts";
 
 type Run = Instruction & { readonly kind: "run" };
 
-/** What containers need. */
+/** The parts of the host that a RUN step needs for its container. */
 export interface BuildHost extends CommandParts {
   /** Caches of RUN lie here. */
   readonly directory: string;

@@ -15,7 +15,7 @@ import type { Owner } from "./layers/copy.ts";
 import { directoryItem, encodeItems } from "./layers/item.ts";
 import type { StepCache } from "./steps.ts";
 
-/** What all stages of a build have in common. */
+/** The state that all stages of a build share. */
 export interface BuildContext {
   readonly archives: Archives;
   readonly parts: ImageParts;
@@ -28,7 +28,7 @@ export interface BuildContext {
   readonly secrets: ReadonlyMap<string, Uint8Array>;
   /** `ARG` before the first `FROM`, with their values. */
   readonly globalArgs: ReadonlyMap<string, string>;
-  /** Of files: seconds since 1970; null: as they are. */
+  /** The latest modification time of files, in seconds since 1970; null leaves times unchanged. */
   readonly latest: number | null;
   /** One tree a layer, for the whole build. */
   readonly openLayer: (directory: string) => FileTree;
@@ -76,13 +76,13 @@ export class StageState {
     return new LayeredFiles(this.layers().map(({ tree }) => tree));
   }
 
-  /** What a command finds in its environment: ENV goes before ARG. */
+  /** Returns the environment of a command, in which ENV overrides ARG. */
   environment(): Record<string, string> {
     const proxies = [...this.#buildContext.args].filter(([name]) => proxyArgs.includes(name));
     return Object.fromEntries([...proxies, ...this.#args, ...environmentOf(this.config)]);
   }
 
-  /** What of that its result depends on. */
+  /** Returns the part of the environment that belongs into a step's cache key. */
   keyOfEnvironment(): unknown {
     return [[...this.#args], [...environmentOf(this.config)]];
   }

@@ -5,7 +5,7 @@ import { isDigest } from "../images/digest.ts";
 import type { ImageParts, MadeLayer } from "../images/maker.ts";
 import { maxCachedSteps } from "./limits.ts";
 
-/** What a step made, by a digest of all that it depends on. Null: it changed no file. */
+/** The layer that each step made, by a digest of all its inputs. Null means that the step changed no file. */
 export interface StepCache {
   find(key: string): Promise<MadeLayer | null | undefined>;
   keep(key: string, layer: MadeLayer | null): Promise<void>;

@@ -9,7 +9,7 @@ import { buildImage, type BuildRequest } from "./build.ts";
 import { LayeredFiles } from "./files/layers.ts";
 import type { SourceFiles } from "./files/source.ts";
 
-/** What a build said, and what it made. */
+/** The image and the output of a build. */
 export interface Built {
   readonly image: StoredImage;
   /** `COPY . /app: made` */

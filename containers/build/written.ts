@@ -10,7 +10,7 @@ import { encodeItems, type LayerItem, opaqueName, whiteoutPrefix } from "./layer
 
 /** A container's read-write layer, and what it lies over. */
 export interface Written {
-  /** Of its image. */
+  /** The ID of the container's image. */
   readonly imageId: string;
   /** The overlay's upper directory: absolute. */
   readonly upper: string;
@@ -24,7 +24,7 @@ export interface Change {
   readonly path: string;
 }
 
-/** What a container's own world takes the place of. */
+/** The runtime mounts these paths over the image's, so changes there are not the container's. */
 export const systemPaths = ["/proc", "/sys", "/dev", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf"];
 
 interface Parts {
@@ -32,7 +32,7 @@ interface Parts {
   readonly archives: Archives;
 }
 
-/** What a container has written, in order of its paths. */
+/** Returns the files that a container has changed, sorted by path. */
 export async function writtenChanges(written: Written, { images, archives }: Parts): Promise<Change[]> {
   return await images.make(async ({ planOf, directoriesOf }) => {
     const { layers } = await planOf(written.imageId);

@@ -6,16 +6,16 @@ import { parseJsonRecord } from "./documents.ts";
 import type { Locks } from "./locks.ts";
 import type { ImageConfig } from "./types.ts";
 
-/** Which images there are: one small file, replaced as a whole. */
+/** The list of images. It is one small file, replaced as a whole. */
 export interface Catalog {
   readonly images: readonly ImageRecord[];
-  /** Those that were written down here before each had a file of its own: see {@linkcode Holds}. */
+  /** The holds that earlier versions recorded here, before each had a file of its own: see {@linkcode Holds}. */
   readonly holds: readonly Hold[];
 }
 
 export interface ImageRecord {
   readonly id: Digest;
-  /** Of the manifest, from which all its parts are found. */
+  /** The digest of the manifest, from which all parts of the image are found. */
   readonly manifest: Digest;
   readonly names: readonly string[];
   readonly layers: readonly LayerRecord[];
@@ -27,7 +27,7 @@ export interface ImageRecord {
 
 export interface LayerRecord {
   readonly diffId: Digest;
-  /** Of its files, once they are unpacked. */
+  /** The size of the layer's files once they are unpacked. */
   readonly sizeBytes: number;
   /** As it is transferred. */
   readonly blob: Digest;

@@ -5,7 +5,7 @@ import type { Locks } from "./locks.ts";
 import { type ImageStorage, storedImage } from "./storage.ts";
 import type { Collected, CollectOptions } from "./types.ts";
 
-/** What images take of the disk, parts that they share counted once. */
+/** Returns the disk space that images take, counting shared parts once. */
 export function diskBytes(images: readonly ImageRecord[]): number {
   const parts = new Map<Digest, number>();
   for (const { layers } of images) {

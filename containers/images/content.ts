@@ -22,8 +22,8 @@ export interface ContentParts extends Pick<Platform, "disk" | "processes" | "ran
 export const usualLayers = "layers";
 
 /**
- * What images are made of, by digest: `blobs/` as they are transferred, `layers/` unpacked. Both get their name when they
- * are whole. Whoever adds holds the shared lock `content`, under which nothing is swept away.
+ * The content of images, by digest: `blobs/` as transferred, and `layers/` unpacked. Both get their name when they are
+ * complete. A writer holds the shared lock `content`, under which nothing is collected.
  */
 export class Content {
   readonly #parts: ContentParts;
@@ -49,7 +49,7 @@ export class Content {
     return `${this.#directory}/${this.#parts.layers}/${hexOf(diffId).slice(0, 24)}`;
   }
 
-  /** Its size; null when it is not here. */
+  /** Returns a blob's size, or null if it is not stored. */
   async blobSize(digest: Digest): Promise<number | null> {
     return (await this.#parts.disk.stat(this.blobPath(digest)))?.size ?? null;
   }
@@ -66,7 +66,7 @@ export class Content {
     return await this.#parts.disk.readFile(this.blobPath(digest));
   }
 
-  /** Of a layer's blob, by its first bytes. */
+  /** Detects the compression of a layer's blob from its first bytes. */
   async compressionOf(digest: Digest): Promise<Compression> {
     return compressionOf(await withFile(this.#parts.disk, this.blobPath(digest), {}, (file) => file.readAt(0, 4)));
   }
@@ -160,7 +160,7 @@ export class Content {
     }, signal);
   }
 
-  /** What the unpacker said of a layer lies beside it, and was there first. */
+  /** Reads the unpacker's report on a layer, which is written beside it before the layer appears. */
   async #noteOf(diffId: Digest): Promise<UnpackedLayer> {
     return JSON.parse(fromUtf8(await this.#parts.disk.readFile(`${this.layerPath(diffId)}.json`))) as UnpackedLayer;
   }

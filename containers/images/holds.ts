@@ -7,8 +7,9 @@ import type { Hold } from "./catalog.ts";
 import { digestOf, hexOf } from "./digest.ts";
 
 /**
- * Who needs an image's layers: a small file each, so that containers that start side by side wait neither for each other
- * nor for the disk. What a crash of the machine cuts short belongs to a container that has ended with it.
+ * The holds that keep images' layers from being collected. Each is a small file, so that containers that start together
+ * wait neither for each other nor for the disk. A file that a machine's crash cuts short belongs to a container that
+ * ended with it.
  *
  * The order is what keeps the layers: a holder writes its file and looks for the image afterwards; whoever sweeps reads which
  * images there are and looks for files afterwards. One of them sees the other.
@@ -36,7 +37,7 @@ export class Holds {
     await this.#disk.remove(this.#pathOf(hold));
   }
 
-  /** Those whose holder is there. Files of the others go. */
+  /** Returns the holds whose holder still exists, and removes the files of the others. */
   async living(): Promise<Hold[]> {
     const living: Hold[] = [];
     for (const name of await this.#disk.list(this.#directory)) {

@@ -5,16 +5,19 @@ import { DiskError } from "../../platform/mod.ts";
 import type { TarSink } from "./tar/reader.ts";
 import { type TarEntry, TarError } from "./tar/types.ts";
 
-/** What a layer takes away from those below it is written so, and to overlayfs as a device 0/0 or an attribute. */
+/**
+ * An archive marks a file that it deletes from lower layers with this prefix; overlayfs uses a device 0/0 or an
+ * attribute.
+ */
 const whiteoutPrefix = ".wh.";
 const opaqueName = ".wh..wh..opq";
 const metadataPrefix = ".wh..wh.";
 const yes = new Uint8Array(["y".charCodeAt(0)]);
 
-/** What has been made at a path. */
+/** The record of a path that has been created. */
 interface Made {
   kind: "directory" | "whiteout" | "other";
-  /** Of a directory that the archive describes. */
+  /** The archive's entry for a directory, if it has one. */
   entry: TarEntry | null;
   /** A directory that hides what was there before. */
   readonly isNew: boolean;
@@ -34,7 +37,7 @@ interface EntryLocation {
  * devices are left out, and attributes that only root may set.
  */
 export class LayerWriter implements TarSink {
-  /** Of all files. */
+  /** The total size of all files. */
   sizeBytes = 0;
   /** Directories that the archive writes into without describing them, in the order of their paths' parts. */
   readonly implied: string[] = [];
@@ -158,7 +161,7 @@ export class LayerWriter implements TarSink {
     return parts.join("/");
   }
 
-  /** Of the layers below alone: what this one has at the same path stays. */
+  /** Hides a name in the lower layers alone: this layer's own file at the same path stays. */
   #hide({ parent, parentPath }: EntryLocation, name: string): void {
     if (name === "" || name === "." || name === "..") throw refused(`it hides ${JSON.stringify(name)}`);
     const path = parentPath === "" ? name : `${parentPath}/${name}`;
@@ -177,11 +180,11 @@ export class LayerWriter implements TarSink {
 
   #describe(path: string, entry: TarEntry): void {
     const kind = entry.kind === "name" ? "file" : entry.kind;
-    // Whoever is not root must still be able to write into a directory, and to remove it.
+    // A user other than root must still be able to write into a directory, and to remove it.
     const mode = this.#tree.privileged || kind !== "directory" ? entry.mode : entry.mode | 0o700;
     this.#tree.setAttributes(path, kind, { ...entry, mode });
     for (const [name, value] of entry.extended) {
-      // What overlayfs itself says in attributes is not a layer's to say.
+      // A layer may not set the attributes that overlayfs itself interprets.
       if (!/^(trusted|user)\.overlay\./.test(name)) allowed(() => this.#tree.setExtended(path, name, value));
     }
   }

@@ -1,10 +1,13 @@
-/** Of one extended header of a tar archive: names, attributes, the map of a sparse file. As Go's archive/tar. */
+/** The largest extended header of a tar archive (names, attributes, a sparse map), as in Go's archive/tar. */
 export const maxTarHeaderBytes = 1024 * 1024;
 
 /** Read, hashed and passed on at once. */
 export const readChunkBytes = 1024 * 1024;
 
-/** Of a manifest or configuration, which are read into memory whole. As containerd and registries. */
+/**
+ * The largest manifest or configuration, since both are read into memory whole. Registries and containerd have the same
+ * limit.
+ */
 export const maxDocumentBytes = 8 * 1024 * 1024;
 
 /** The names of so many fit into the options of one overlay. */
@@ -13,7 +16,7 @@ export const maxLayers = 127;
 /** At once, each a process that keeps a core busy. */
 export const maxUnpackers = 2;
 
-/** Of one request to a registry, with growing pauses between them. */
+/** A request to a registry is tried this often, with growing pauses. */
 export const attemptsPerRequest = 4;
 /** However much longer a registry asks us to wait. */
 export const maxRetryAfterMs = 30_000;

@@ -24,7 +24,7 @@ const documentNames = new Set(["index.json", "manifest.json", "oci-layout", "rep
 
 export type LoadSource = ReadableStream<Uint8Array> | { readonly directory: string };
 
-/** What `docker save`, `skopeo copy`, `buildah push` and this store write. @throws {ImageError} */
+/** Loads the archives that `docker save`, `skopeo copy`, `buildah push` and this store write. @throws {ImageError} */
 export async function loadImages(
   storage: ImageStorage,
   { disk, archives }: { readonly disk: Disk; readonly archives: Archives },

@@ -55,7 +55,7 @@ class Pull {
   readonly #parts: PullParts;
   readonly #name: ImageName;
   readonly #options: PullOptions;
-  /** Those that are up, so far as we know. */
+  /** The servers that have not failed so far. */
   #servers: readonly Repository[] = [];
   #opened: readonly Repository[] = [];
 
@@ -127,7 +127,7 @@ class Pull {
     throw new ImageError(reason.kind, [reason.message, ...mirrors].join("; "), { cause: reason });
   }
 
-  /** What the tag means now. Asking without a body is not counted by registries that count pulls. */
+  /** Resolves the tag to its current digest. Registries that count pulls do not count a HEAD request. */
   async #resolve(): Promise<Digest> {
     const path = `manifests/${this.#name.tag}`;
     const servers = this.#servers.filter(({ endpoint }) => endpoint.resolves);

@@ -13,7 +13,10 @@ import type { ImageStorage } from "./storage.ts";
 import { ImageError, type PushOptions } from "./types.ts";
 import { readPieces } from "./unpack.ts";
 
-/** What the registry does not have yet, then the manifest. @return the manifest's digest @throws {ImageError} */
+/**
+ * Pushes the blobs that the registry lacks, and then the manifest.
+ * @return the manifest's digest @throws {ImageError}
+ */
 export async function pushImage(
   { content }: Pick<ImageStorage, "content">,
   parts: PullParts,

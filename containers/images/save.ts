@@ -10,7 +10,7 @@ import { paddingOf } from "./tar/types.ts";
 import { ImageError } from "./types.ts";
 import { readPieces } from "./unpack.ts";
 
-/** Which image, and by which names it is to be known there. */
+/** An image to save, and the names that it is to have in the archive. */
 export interface SavedImage {
   readonly record: ImageRecord;
   readonly names: readonly string[];

@@ -26,7 +26,7 @@ export interface ImageStoreParts
 }
 
 export interface ImageStoreOptions {
-  /** Its own; shared by all processes of a machine's user. */
+  /** The store's directory, which all processes of one user share. */
   readonly directory: string;
   readonly machine: HostPlatform;
   readonly unpacker: UnpackerProgram;
@@ -190,7 +190,7 @@ function withoutName(image: ImageRecord, name: string | null): ImageRecord | nul
   return names.some((each) => !each.includes("@")) ? { ...image, names } : null;
 }
 
-/** By id: with all its tags. */
+/** An image that is named by its ID is saved with all its tags. */
 function savedImage(record: ImageRecord, name: string | null): SavedImage {
   const tags = record.names.filter((each) => !each.includes("@"));
   return { record, names: name !== null && tags.includes(name) ? [name] : tags };

@@ -11,7 +11,7 @@ import { unpackerMain } from "./unpacker.ts";
 /** Nobody's connection: the registry does not look at it. */
 const context = { peer: null, remoteAddress: "" } as unknown as RequestContext;
 
-/** Of `certs.d`. */
+/** Returns the `certs.d` files that allow plain HTTP for a host. */
 export const plainHttp = (host: string) => ({ [`${host}:5000`]: `server = "http://${host}:5000"` });
 
 /** Runs in virtual time: pauses and timeouts take none. */

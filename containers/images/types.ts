@@ -1,4 +1,4 @@
-/** What a container of an image is started with when nobody says otherwise. */
+/** The defaults with which a container of the image starts. */
 export interface ImageConfig {
   /** `KEY=value` */
   readonly env: readonly string[];
@@ -21,7 +21,7 @@ export interface StoredImage {
   readonly id: string;
   /** In full: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`. Empty: nothing asks for it any more. */
   readonly names: readonly string[];
-  /** What its parts take as they are transferred, compressed or not. */
+  /** The size of the image's blobs as they are transferred, compressed or not. */
   readonly sizeBytes: number;
   readonly config: ImageConfig;
   /** Absolute directories for overlayfs, the lowest first: siblings with short names. */
@@ -30,7 +30,7 @@ export interface StoredImage {
   readonly lastUsedAtMs: number;
 }
 
-/** What a registry may be shown. */
+/** The credentials for a registry. */
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;
@@ -58,14 +58,14 @@ export interface HistoryStep {
   readonly createdAtMs: number;
   readonly createdBy: string;
   readonly comment: string;
-  /** Of its layer as it is transferred; 0 for a step that only changed the configuration. */
+  /** The size of the step's layer as it is transferred; 0 for a step that only changed the configuration. */
   readonly sizeBytes: number;
 }
 
 export interface CollectOptions {
   /** Images go, the longest unused first, until all that is left takes no more of the disk. */
   readonly maxBytes: number;
-  /** What was pulled, loaded or held less than so long ago stays, whatever it takes. */
+  /** An image that was pulled, loaded or held within this time is kept, whatever its size. */
   readonly minAgeMs: number;
   /** Ids that stay, beside those that {@linkcode ImageStore.hold} keeps. */
   readonly inUse: ReadonlySet<string>;
@@ -81,7 +81,7 @@ export interface Collected {
  * of them; what is found is whole. All reject with {@linkcode ImageError}.
  */
 export interface ImageStore {
-  /** By name, by id, or by the first digits of one; null when it is not here. */
+  /** Finds an image by name, by ID, or by the first digits of an ID. Returns null if there is none. */
   find(name: string): Promise<StoredImage | null>;
   /** Asks the registry what the name means now, and fetches what is missing. */
   pull(name: string, options?: PullOptions): Promise<StoredImage>;
@@ -89,9 +89,9 @@ export interface ImageStore {
   push(name: string, options?: PushOptions): Promise<string>;
   list(): Promise<StoredImage[]>;
   /**
-   * By name: the name goes, and with its last tag the image. By id: the image and all its names. Layers that somebody holds
-   * stay until they are let go.
-   If one is unknown, none is removed. */
+   * Removes names, and with its last tag the image; an ID removes the image with all its names. Layers that are held
+   * stay until they are released. If one name is unknown, none is removed.
+   */
   remove(...namesOrIds: string[]): Promise<void>;
   /** Gives an image another name, which whoever has it loses. */
   tag(nameOrId: string, name: string): Promise<StoredImage>;

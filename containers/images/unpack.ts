@@ -8,15 +8,15 @@ import { TarReader } from "./tar/reader.ts";
 import { TarError } from "./tar/types.ts";
 
 export interface UnpackedLayer {
-  /** Of the tar archive, as an image's configuration names it. */
+  /** The digest of the uncompressed tar archive, by which an image's configuration names the layer. */
   readonly diffId: string;
-  /** Of all files. */
+  /** The total size of all files. */
   readonly sizeBytes: number;
   /** Directories that it writes into and says nothing of, each before those in it. */
   readonly implied: readonly string[];
 }
 
-/** By its first bytes, whatever its media type says. */
+/** Detects the compression from the first bytes, whatever the media type says. */
 export function compressionOf(head: Uint8Array): Compression {
   if (head[0] === 0x1f && head[1] === 0x8b) return "gzip";
   const isSkippable = (head[0] ?? 0) >> 4 === 5 && head[1] === 0x2a && head[2] === 0x4d && head[3] === 0x18;
@@ -65,7 +65,7 @@ export async function unpackLayer(
   }
 }
 
-/** What was compressed in any way, or in none. */
+/** Decompresses a stream in any supported format, and passes an uncompressed one through. */
 export async function* decompressed(archives: Archives, pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const source = pieces[Symbol.asyncIterator]();
   const first = await source.next();

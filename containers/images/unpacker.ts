@@ -23,7 +23,9 @@ export interface UnpackRequest {
   readonly directory: string;
 }
 
-/** Its processes work on one image, and are started as they are needed: starting one costs as much as a small layer. */
+/**
+ * A pool of processes that unpack one image. They start on demand, since starting one costs as much as a small layer.
+ */
 export class Unpackers {
   readonly #processes: Processes;
   readonly #program: UnpackerProgram;

@@ -3,7 +3,7 @@ import { mountPoint } from "../../base/mountinfo.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { MS } from "../syscalls/constants.ts";
 
-/** What the system-call lists need to know about the host and the launcher's privileges. */
+/** The facts about the host and the launcher's privileges that the system-call lists depend on. */
 export interface HostInfo {
   /** Whether the host's root is an initramfs, which `pivot_root` cannot leave. */
   readonly rootIsRamfs: boolean;

@@ -4,7 +4,7 @@ import { runByRunc } from "./test_runc.ts";
 import { containerTest } from "./testing.ts";
 import type { ContainerSpec } from "./types.ts";
 
-/** What it is to be told, a line each. */
+/** This script prints the facts about its container that are compared, one on each line. */
 const script = `
 echo "ids $(id -u) $(id -g) $(id -G), in $(pwd), umask $(umask), host $(hostname), $$"
 env | grep -v ^MACHINE_ | sort

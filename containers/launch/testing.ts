@@ -164,7 +164,7 @@ export async function withWorld(
   }
 }
 
-/** What a container sees of volumes that are an image's layers. */
+/** Checks what a container sees in volumes that are made of an image's layers. */
 export async function showLayers(world: TestWorld, change: Partial<ContainerSpec>): Promise<void> {
   const [upper = "", lower = ""] = ["upper", "lower"].map((name) => `${world.directory}/layers/${name}`);
   for (const [directory, name] of [[lower, "below"], [upper, "above"]]) {

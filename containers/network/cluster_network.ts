@@ -293,7 +293,7 @@ function inboundRules(range: Range, own: readonly Range[], { isRouter }: { reado
   const toPods = [...address("to", "in", range), ...address("from", "outside", range), ...beginsConnection()];
   const fromElsewhere = [...fromOtherLinks(linksOf(range)), ...fromOtherLinks(loopbackName)];
   const forStrangers = [...fromOtherLinks(linkPrefix), ...beginsConnection()];
-  // What goes to another cluster's pods is left to that cluster's table, which knows its other hosts.
+  // Packets for another cluster's pods are left to that cluster's table, which knows its other hosts.
   const destinations = [...own.map((each) => address("to", "in", each)), toOtherLinks(linkPrefix)];
   return [
     ...refusals("forward", toPods),

@@ -4,7 +4,7 @@ import type { Disk } from "../../platform/mod.ts";
 import { ipv4Bytes, type Range } from "./addresses.ts";
 import type { Route } from "./links.ts";
 
-/** What the kernel tells of the machine's network in /proc. */
+/** Access to the files in /proc that describe the machine's network. */
 
 export type ProcFiles = Pick<Disk, "readFile" | "open" | "list">;
 

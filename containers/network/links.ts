@@ -130,13 +130,13 @@ export function linkUpMessage(index: number): Uint8Array<ArrayBuffer> {
   });
 }
 
-/** What comes by this link is passed on, also where /proc/sys cannot be written to. */
+/** Enables forwarding of the packets that arrive on a link, also where /proc/sys is read-only. */
 export function forwardingMessage(index: number): Uint8Array<ArrayBuffer> {
   const [settings, forwarding] = [1, 1];
   return familyMessage(index, [internet, [[settings, [[forwarding, 1]]]]]);
 }
 
-/** Who asks at this link for an address that is reached by another is answered by the machine. */
+/** Enables proxy ARP: the machine answers on this link for addresses that it reaches by another. */
 export function proxyArpMessage(index: number): Uint8Array<ArrayBuffer> {
   const [settings, proxyArp] = [1, 3];
   return familyMessage(index, [internet, [[settings, [[proxyArp, 1]]]]]);
@@ -251,7 +251,7 @@ export type Route =
     | { readonly kind: "link"; readonly index: number }
     /** Every address of the range is this machine's own. */
     | { readonly kind: "local" }
-    /** Whoever sends there is told so at once. */
+    /** A sender to such a route gets an error at once. */
     | { readonly kind: "unreachable" }
   );
 

@@ -21,7 +21,7 @@ export const flags = {
   replace: 0x100,
   /** Fails with EEXIST when it is there. */
   exclusive: 0x200,
-  /** Of a question: all that there is. */
+  /** In a request, this flag asks for all objects. */
   dump: 0x300,
   create: 0x400,
   /** After the others, not before them. */
@@ -34,7 +34,7 @@ export interface Message {
   /** The fixed part that the type asks for. */
   readonly head: Uint8Array;
   readonly attributes: readonly Attribute[];
-  /** Of numbers in attributes: netfilter takes those of the network. */
+  /** The byte order of numbers in attributes. Netfilter takes network order. */
   readonly order?: "host" | "network";
 }
 

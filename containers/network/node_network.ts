@@ -29,7 +29,7 @@ export interface PortRange {
 export interface NodeNetworkConfig {
   /** The worker's /24. */
   readonly podCidr: string;
-  /** What the kubelet and the proxy always serve at the node's address. */
+  /** The ports that the kubelet and the proxy always serve at the node's address. */
   readonly servedPorts: readonly PortRange[];
 }
 

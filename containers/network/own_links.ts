@@ -5,7 +5,7 @@ import type { Link } from "./links.ts";
  * bridge sp-64-1. So a list of calls can name them before they are there.
  */
 
-/** Of no other links, as far as it is ours to say. */
+/** The names of all of Sauropod's links begin with this prefix. */
 export const linkPrefix = "sp-";
 
 /**
@@ -64,7 +64,10 @@ export function tunnelLink(address: Uint8Array): Omit<Link, "hardwareAddress"> {
   };
 }
 
-/** Its UDP port, such as 8564 for 10.64. Each cluster has its own, so that its rules say who may send there. */
+/**
+ * Returns the VXLAN tunnel's UDP port, such as 8564 for 10.64. Each cluster has its own, so that its rules decide who
+ * may send there.
+ */
 export function tunnelPort([, second = 0]: Uint8Array): number {
   return 8500 + second;
 }

@@ -8,7 +8,7 @@ import { createPodNetwork } from "./pod_network.ts";
 
 const config = { clusterCidr: "10.64.0.0/16", podCidr: "10.64.1.0/24", serviceCidr: "10.64.240.0/20" };
 
-/** What is carried out, as `side: label`. */
+/** Records each call that is carried out, as `side: label`. */
 function recorder(refuse: (label: string) => string | null = () => null) {
   const seen: string[] = [];
   return {

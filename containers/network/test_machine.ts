@@ -18,7 +18,10 @@ const outside = "203.0.113.1";
 const machine = "203.0.113.2";
 const link = (index: number, name: string) => ({ index, name, hardwareAddress: Uint8Array.of(2, 0, 0, 0, 0, index) });
 
-/** What lies beyond the machine's default route. It answers for addresses of the cluster, should it ever be asked. */
+/**
+ * Starts a host beyond the machine's default route. It would answer for the cluster's addresses if a packet ever leaked
+ * to it.
+ */
 async function runOutside({ launcher, directory }: TestWorld) {
   const [bridge, cable, inner] = [link(50, "uplink0"), link(51, "cable0"), link(52, "eth0")];
   await launcher.changeNetwork([
@@ -74,7 +77,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   const serve = async (sandboxPid: number) => {
     processes.push(await launcher.start(world.spec(server, { sandboxPid })));
   };
-  /** Who a server in a sandbox says it was asked by; "" when it cannot be reached. */
+  /** Returns the client address that a server in a sandbox has seen, or "" if it cannot be reached. */
   const ask = async (sandboxPid: number, address: string, port = 80) => {
     const command = `printf 'GET /cgi-bin/who HTTP/1.0\\r\\n\\r\\n' | nc -w 2 ${address} ${port}`;
     const { stdout } = await world.run(command, { sandboxPid });
@@ -189,7 +192,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   await removePeerRoute(peer, { launcher });
   ok(!(await readGatewayRoutes(disk)).some(({ to }) => to.address[2] === 9));
 
-  // What other firewalls of the machine do is noticed.
+  // Another firewall of the machine that drops forwarded packets is noticed.
   const test = () => findFirewall({ ...cluster, directory: `${directory}/firewall`, marks: {} }, { launcher, disk });
   equal(await test(), null);
   const dropped = [{ hook: "forward", expressions: drop() }] as const;
@@ -197,7 +200,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   match(await test() ?? "", /keeps pods from each other .* 10\.64\.0\.0\/16 -j ACCEPT/);
   await launcher.changeNetwork([tableCall("forget the other firewall", deleteTableMessage("other"))]);
 
-  // Whoever has gone: an address in a bridge's range, a worker that is no more, a Service.
+  // These addresses have no owner: one in a bridge's range, one of a removed worker, and one of a Service.
   for (const gone of ["10.64.1.99", "10.64.3.4", "10.64.240.7"]) {
     await rejects(askFromMachine(gone), gone);
     equal(await ask(far, gone), "", gone);

@@ -1,4 +1,4 @@
-/** What distribution's specification lets a registry say, and with which status. */
+/** The error codes of the distribution specification, with the HTTP status of each. */
 const statuses = {
   BLOB_UNKNOWN: 404,
   BLOB_UPLOAD_INVALID: 400,

@@ -1,4 +1,4 @@
-/** Of a manifest that is pushed. As distribution. */
+/** The largest manifest that can be pushed, as in distribution's registry. */
 export const maxManifestBytes = 4 * 1024 * 1024;
 
 /** Begun and not ended. The one that has been quiet the longest gives way to another. */

@@ -3,7 +3,7 @@ import { Mutex } from "../../platform/async/mod.ts";
 import type { Disk } from "../../platform/mod.ts";
 import type { Digest } from "../images/digest.ts";
 
-/** What a repository has beside its blobs, which all repositories share. */
+/** The tags and manifests of a repository. Blobs are shared by all repositories. */
 export interface Repository {
   readonly tags: Readonly<Record<string, Digest>>;
   /** Media types by digest. */
@@ -28,7 +28,7 @@ export class Repositories {
     return `${this.#directory}/${name.replaceAll("/", "+")}`;
   }
 
-  /** Those that have a manifest, sorted. */
+  /** Returns the names of the repositories that have a manifest, sorted. */
   async names(): Promise<string[]> {
     const files = await this.#disk.list(this.#directory);
     return files.filter((file) => !file.endsWith(".tmp")).map((file) => file.replaceAll("+", "/")).sort();

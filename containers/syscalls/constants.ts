@@ -2,7 +2,9 @@
 
 /** Where a path that is not absolute begins: the working directory. */
 export const AT_FDCWD = -100;
-/** Of openat2: no part of the path is a symbolic link; or links may be there, and lead nowhere but below where it begins. */
+/**
+ * The resolve flags of openat2. NO_SYMLINKS forbids links in the path; BENEATH allows those that stay below its start.
+ */
 export const RESOLVE = { NO_XDEV: 1, NO_MAGICLINKS: 2, NO_SYMLINKS: 4, BENEATH: 8 } as const;
 export const AT_REMOVEDIR = 0x200;
 export const AT_EMPTY_PATH = 0x1000;
@@ -90,7 +92,7 @@ export const SO_RCVTIMEO = 20;
 export const SO_SNDTIMEO = 21;
 export const SCM_RIGHTS = 1;
 export const SOL_IP = 0;
-/** Whom a connection was for before nftables led it elsewhere. */
+/** This socket option gives a connection's destination before nftables redirected it. */
 export const SO_ORIGINAL_DST = 80;
 
 /** Requests to terminals, for `ioctl`. */

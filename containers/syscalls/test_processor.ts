@@ -4,7 +4,7 @@
  */
 import type { Processor } from "./numbers.ts";
 
-/** What an instruction does, whichever processor's it is. */
+/** The effect of an instruction, independent of the processor. */
 type Operation =
   | { readonly kind: "set"; readonly to: string; readonly value: bigint; readonly keepBelow?: number }
   | { readonly kind: "load"; readonly to: string; readonly base: string; readonly offset: number }

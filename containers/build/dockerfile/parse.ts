@@ -52,7 +52,7 @@ const keywords = [
 ];
 const notOnBuild = ["FROM", "MAINTAINER", "ONBUILD"];
 
-/** What an image has ready for those that begin with it. @param line to blame @throws {BuildError} */
+/** Parses an ONBUILD instruction that a base image has stored. @param line to blame @throws {BuildError} */
 export function parseTrigger(trigger: string, line: number): Instruction {
   try {
     const { statements, escape } = readStatements(trigger);

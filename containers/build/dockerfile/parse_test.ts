@@ -4,7 +4,7 @@ import { BuildError } from "../errors.ts";
 import { parseDockerfile } from "./parse.ts";
 import type { Instruction } from "./types.ts";
 
-/** Of the only stage. */
+/** Returns the instructions of a Dockerfile with one stage. */
 function instructions(text: string): readonly Instruction[] {
   return parseDockerfile(`FROM scratch\n${text}`).stages[0]?.instructions ?? [];
 }

@@ -10,7 +10,7 @@ export interface Heredoc {
   readonly content: string;
   /** `<<-`: tabs at the beginning of lines do not count. */
   readonly chomp: boolean;
-  /** Its name was not quoted: variables in it are replaced. */
+  /** Whether variables in the text are expanded, as they are if its delimiter is not quoted. */
   readonly expand: boolean;
 }
 
@@ -21,7 +21,7 @@ export interface Statement {
   /** In capitals. */
   readonly keyword: string;
   readonly flags: readonly Flag[];
-  /** What follows keyword and flags. */
+  /** The text after the keyword and the flags. */
   readonly rest: string;
   readonly heredocs: readonly Heredoc[];
 }
@@ -33,7 +33,7 @@ export interface Flag {
 }
 
 export interface Statements {
-  /** What joins lines, and takes away a character's meaning. */
+  /** The escape character, which also joins lines. */
   readonly escape: string;
   readonly statements: readonly Statement[];
 }

@@ -3,7 +3,7 @@
  * backtracks, so matching costs at most the pattern's length times the value's.
  */
 
-/** What stands between two `*`. Null is `?`. */
+/** The characters of a pattern between two `*`. Null stands for `?`. */
 type Segment = readonly (string | null)[];
 
 /** @param operator `#`, `##`, `%` or `%%`: the shortest or longest match at the start or the end */

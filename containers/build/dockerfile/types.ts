@@ -2,12 +2,12 @@ import type { Heredoc } from "./statements.ts";
 
 /** A Dockerfile as it is meant. Words are as they stand: what variables say is known when a stage comes to them. */
 export interface Dockerfile {
-  /** What takes a character's meaning away. */
+  /** The escape character. */
   readonly escape: string;
   /** `ARG` before the first `FROM`. */
   readonly args: readonly Argument[];
   readonly stages: readonly Stage[];
-  /** What is probably not meant so. */
+  /** Warnings about probable mistakes. */
   readonly notes: readonly string[];
 }
 
@@ -29,7 +29,7 @@ export interface Argument {
   readonly value: string | null;
 }
 
-/** What a program is started by: a list of words, or a line for the shell. */
+/** A command in exec form, as a list of words, or in shell form, as one line. */
 export type Command = { readonly kind: "exec"; readonly argv: readonly string[] } | {
   readonly kind: "shell";
   readonly text: string;
@@ -37,10 +37,10 @@ export type Command = { readonly kind: "exec"; readonly argv: readonly string[] 
 
 export type Pair = readonly [name: string, value: string];
 
-/** What is in a RUN alone: never in the image. */
+/** A mount that exists during one RUN, and never in the image. */
 export interface RunMount {
   readonly kind: "bind" | "cache" | "secret" | "tmpfs";
-  /** By their usual names: `target`, `source`, `ro`. */
+  /** The options under their canonical names: `target`, `source`, `ro`. */
   readonly options: Readonly<Partial<Record<string, string>>>;
 }
 
@@ -50,7 +50,7 @@ export interface CopyInstruction {
   readonly target: string;
   /** A stage or an image; "": the directory that is built. */
   readonly from: string;
-  /** Of what ADD fetches: `sha256:...`; "": whatever comes. */
+  /** The digest that ADD demands of a download, `sha256:...`; "" accepts any content. */
   readonly checksum: string;
   /** Whether archives become what is in them; null: those that need not be fetched, by ADD. */
   readonly unpack: boolean | null;

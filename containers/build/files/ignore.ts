@@ -11,7 +11,7 @@ interface Rule {
   readonly fixed: readonly string[];
 }
 
-/** What a build does not see: the lines of a .dockerignore, the last that fits counts. */
+/** The rules of a .dockerignore, which hide files from a build. The last rule that matches decides. */
 export class Ignored {
   readonly #rules: readonly Rule[];
 

@@ -14,7 +14,7 @@ export function isOpaque(attributes: ReadonlyMap<string, Uint8Array>): boolean {
 /** Layers as overlayfs shows them, without a mount: so that images can be made by whoever may not mount. */
 export class LayeredFiles implements SourceFiles {
   readonly #layers: readonly FileTree[];
-  /** Of directories: the layers whose entries are seen there. */
+  /** For each directory, the layers whose entries are visible in it. */
   readonly #holders = new Map<string, readonly FileTree[]>();
 
   /** @param layers the uppermost first; whoever opened them closes them */

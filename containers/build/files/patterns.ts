@@ -4,7 +4,7 @@ type Token =
   | { readonly kind: "one"; readonly fits: (character: string) => boolean }
   /** Any number of characters; of any kind when `deep`, else without a slash. */
   | { readonly kind: "many"; readonly deep: boolean }
-  /** What follows may be left out up to `next`. */
+  /** The tokens from here up to `next` are optional. */
   | { readonly kind: "maybe"; readonly next: number };
 
 export type Matcher = (path: string) => boolean;

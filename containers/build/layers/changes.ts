@@ -6,8 +6,8 @@ import { join, type SourceFiles } from "../files/source.ts";
 import { itemOf, type LayerItem, opaqueName, whiteoutPrefix } from "./item.ts";
 
 /**
- * What a container has written, as a layer over `below`: an overlay's upper directory, whose devices 0/0 and attributes
- * become the names that archives have for what is gone.
+ * Turns a container's changes into a layer over `below`. The overlay's whiteout devices (0/0) and attributes become the
+ * whiteout names that archives use for deleted files.
  * @param mounted paths in the container, below which nothing is its own: what lies there was made to mount on
  */
 export function* changesOf(

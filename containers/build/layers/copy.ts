@@ -14,12 +14,15 @@ export interface Owner {
 export interface CopyPlan {
   /** Where to; with a slash at its end a directory. Absolute, and in {@linkcode tarText}. */
   readonly target: string;
-  /** What the image has so far. */
+  /** The files that the image has so far. */
   readonly below: SourceFiles;
   /** Null: as it is. */
   readonly owner: Owner | null;
   readonly mode: ModeChange | null;
-  /** What is left out of what is copied: asked with a path in the source's files, and with that below the source. */
+  /**
+   * Whether a file is left out of the copy. It is called with the path in the source's files, and with the path below
+   * the source.
+   */
   readonly isExcluded: (path: string) => boolean;
 }
 
@@ -39,8 +42,9 @@ export class CopyError extends Error {
 }
 
 /**
- * What a name or pattern stands for, by the names that lead there. `..` at its beginning leads nowhere. A pattern may match
- * nothing. @param deep `**` stands for any number of directories @throws {CopyError} for a plain name that is not there
+ * Returns the paths that a name or pattern matches, without resolving links. A leading `..` is ignored. A pattern may
+ * match nothing.
+ * @param deep `**` stands for any number of directories @throws {CopyError} for a plain name that is not there
  */
 export function sourcesOf(files: SourceFiles, pattern: string, { deep = false } = {}): string[] {
   let found = [""];
@@ -152,7 +156,7 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
       continue;
     }
     const { files, path: named } = source;
-    // What is named itself may be a link, and is what that leads to.
+    // A source that is itself a symbolic link is followed.
     const { path, entry } = resolve(files, named) ?? { path: named, entry: null };
     if (entry === null) throw new CopyError(`there is no ${textOfTar(named)}`);
     const ownName = named.slice(named.lastIndexOf("/") + 1);

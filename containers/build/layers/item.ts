@@ -10,7 +10,7 @@ export interface LayerItem {
   readonly entry: TarEntry;
   /** It marks a deletion. Without this, a name that begins with `.wh.` is that of a real file. */
   readonly isWhiteout?: boolean;
-  /** Of a file that has content. */
+  /** Reads the content of a regular file; absent for other kinds. */
   readonly read?: (offset: number, length: number) => Uint8Array;
 }
 
@@ -20,7 +20,7 @@ export const opaqueName = ".wh..wh..opq";
 /** Attributes that say something of this machine, and nothing of the file. */
 const ownAttributes = /^(trusted\.|system\.|user\.overlay\.|security\.(selinux|apparmor|ima|evm)$)/;
 
-/** What lies at `from`, to be called `path`. Null: a socket, which no archive holds. */
+/** Describes the file at `from` as a layer's entry named `path`. Returns null for a socket, which no archive holds. */
 export function itemOf(files: SourceFiles, from: string, found: TreeEntry, path: string): LayerItem | null {
   const { kind, mode, uid, gid, modified, major, minor } = found;
   if (kind === "socket") return null;

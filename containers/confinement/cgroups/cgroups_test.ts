@@ -115,7 +115,7 @@ Deno.test("Cgroups.create() makes again what somebody else removed above", async
   equal(fake.files.get(`/sys/fs/cgroup/${web}/pids.max`), "5");
 });
 
-/** What a login of an ordinary user looks like where systemd has version 2 alone. */
+/** An ordinary user's login has this cgroup where systemd uses cgroup v2 alone. */
 const manager = "/user.slice/user-1000.slice/user@1000.service";
 const mine = `/sys/fs/cgroup${manager}`;
 

@@ -10,7 +10,7 @@ export interface FakeMachine {
   readonly own?: string;
   /** Directories below which this user may make cgroups. Absent: all. */
   readonly mine?: readonly string[];
-  /** What systemd hands down to `user@UID.service`; absent: all. */
+  /** The controllers that systemd delegates to `user@UID.service`; absent means all. */
   readonly delegated?: readonly string[];
   /** Processes by directory. A cgroup of version 2 with processes hands nothing down, but for the true top. */
   readonly processes?: Map<string, number[]>;
@@ -157,7 +157,7 @@ export class FakeCgroups {
   #join(directory: string, pid: number): void {
     const processes = this.#machine.processes;
     const [from = directory] = [...processes ?? []].find(([, pids]) => pids.includes(pid)) ?? [];
-    // Who moves a process must own what both cgroups lie in.
+    // To move a process, the caller must own the common ancestor of both cgroups.
     let shared = directory;
     while (!`${from}/`.startsWith(`${shared}/`)) shared = parentOf(shared);
     if (!this.#isMine(`${shared}/cgroup.procs`)) throw failure("permission", `${directory}/cgroup.procs`);

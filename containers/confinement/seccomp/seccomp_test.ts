@@ -75,7 +75,7 @@ Deno.test("compileSeccomp() finds any call in few steps", () => {
   }
 });
 
-/** What the profile says, read as slowly and plainly as can be. */
+/** Evaluates the profile in the slowest and plainest way, as a reference for the compiled filter. */
 function expected(profile: SeccompProfile, number: number, args: readonly bigint[]): number {
   const holds = ({ index, op, value, valueTwo }: SeccompCondition): boolean => {
     const arg = args[index] ?? 0n;

@@ -5,7 +5,10 @@ export interface ShownCall {
   readonly args: readonly bigint[];
 }
 
-/** What the filter returns, worked out as the kernel does. @throws when the kernel would not take the program */
+/**
+ * Interprets the BPF program as the kernel does, and returns its result.
+ * @throws when the kernel would not take the program
+ */
 export function runFilter(program: Uint8Array, call: ShownCall): { readonly action: number; readonly steps: number } {
   const view = new DataView(program.buffer, program.byteOffset, program.length);
   const data = new DataView(new ArrayBuffer(64));

@@ -15,7 +15,7 @@ export interface DockerConfig {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** By the names that docker writes a registry under. */
+/** Whether a key of Docker's configuration is one of the spellings of this registry. */
 function isFor(key: string, registry: string): boolean {
   const host = key.replace(/^https?:\/\//, "").replace(/\/(v[12]\/?)?$/, "");
   return host === registry || (registry === "docker.io" && ["index.docker.io", "registry-1.docker.io"].includes(host));
@@ -24,7 +24,7 @@ function isFor(key: string, registry: string): boolean {
 type Parts = Pick<Platform, "disk" | "processes" | "timers">;
 
 /**
- * What a user of this machine has logged in with; null: nothing, or nothing that can be read.
+ * Returns the credentials that the user has logged in with, or null if there are none that can be read.
  * @param note told what went wrong, which matters only if the registry then refuses
  */
 export async function savedCredentials(

@@ -57,7 +57,7 @@ export async function download(parts: DownloadParts, options: Download): Promise
   }
 }
 
-/** What is there already counts, as far as it can be part of the blob. */
+/** Hashes a partial download, so that it can be resumed. A file that is longer than the blob is discarded. */
 async function rehash(file: DiskFile, hash: Hash, size: number): Promise<number> {
   const have = await file.size();
   if (have > size) await file.truncate(0);

@@ -12,7 +12,7 @@ export async function readText(response: Response, maxBytes: number): Promise<Ui
   return body;
 }
 
-/** What a registry says beside the status: `{"errors":[{"code","message"}]}`, or a plain text. */
+/** Reads a registry's error message from the body: `{"errors":[{"code","message"}]}`, or plain text. */
 async function messageOf(response: Response): Promise<string> {
   let text = "";
   try {

@@ -74,7 +74,7 @@ async function readHosts(disk: Disk, directory: string, registry: string): Promi
 
 interface HostsFile {
   readonly server: string | null;
-  /** Of the server. */
+  /** The CA certificates of the server. */
   readonly authorities: readonly string[];
   readonly hosts: readonly {
     readonly url: string;

@@ -10,7 +10,7 @@ import { type Actions, Repository } from "./repository.ts";
 export interface RegistrySettings {
   /** Directories of `REGISTRY/hosts.toml` and `REGISTRY/*.crt`; the first that knows a registry counts. */
   readonly hosts: readonly string[];
-  /** What a user has logged in with; tried after what a pull brings along. */
+  /** The user's saved logins, which are tried after the credentials that a pull brings along. */
   readonly dockerConfig: DockerConfig | null;
   /** The machine's own list of authorities, PEM; null: those that come with the program. */
   readonly roots: string | null;
@@ -40,7 +40,7 @@ export async function openRepositories(
       registry,
       path,
       actions,
-      // What somebody has logged in to a registry with is not for its mirrors.
+      // A login to a registry is not shown to its mirrors.
       credentials: endpoint.isMirror ? () => Promise.resolve([]) : known,
       notes,
       roots: endpoint.url.startsWith("https:") ? trusted : "",

@@ -32,7 +32,7 @@ export interface RemoteRequest {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What a token is asked for where the registry does not say that itself. */
+/** The scope that a token is requested for if the registry names none. */
 export type Actions = "pull" | "pull,push";
 
 interface FinalResponse {

@@ -5,10 +5,10 @@ import { decodePax, parsePaxTime, type PaxRecord } from "./pax.ts";
 import { checkSparse, oldSparseParts, type SparseMap, sparseOfRecords, type SparsePart, SparseText } from "./sparse.ts";
 import { blockBytes, paddingOf, type TarEntry, TarError } from "./types.ts";
 
-/** What an archive holds, in its order. Bytes are the reader's: copy what is to be kept. */
+/** Receives an archive's content in order. The bytes belong to the reader, so a sink copies what it keeps. */
 export interface TarSink {
   entry(entry: TarEntry): void;
-  /** Of the last entry, which is a file. */
+  /** Receives content of the last entry, which is a file. */
   data(offset: number, bytes: Uint8Array): void;
   /** Nothing more of the last entry. */
   end(): void;
@@ -47,7 +47,7 @@ export class TarReader {
   readonly #block = new Uint8Array(blockBytes);
   #blockFilled = 0;
   #state: State = { at: "header" };
-  /** Of what the state reads. */
+  /** The bytes that the current state still has to read. */
   #left = 0;
   #padding = 0;
   #offset = 0;
@@ -86,8 +86,8 @@ export class TarReader {
   }
 
   /**
-   * Whoever has written everything says so: an archive that breaks off is not taken for a whole one. Some tools leave out
-   * the blocks that end it, and what fills up the last file's.
+   * Ends the input, and fails if the archive is cut short. Some tools omit the end blocks and the last file's padding,
+   * which is accepted.
    */
   finish(): void {
     const between = this.#state.at === "header" && this.#blockFilled === 0;
@@ -246,6 +246,6 @@ export class TarReader {
     if (state.type === "L") this.#longPath = text();
     else if (state.type === "K") this.#longLink = text();
     else if (state.type === "x") this.#records = decodePax(bytes);
-    // What is said of all entries (`g`) is passed over, as every engine does: git leaves a comment there.
+    // A global header (`g`) is skipped, as every engine does: git leaves a comment there.
   }
 }

@@ -6,7 +6,7 @@ import { TarError } from "./types.ts";
 
 /** Where the parts of a file with holes belong: the archive holds them one after the other. */
 export interface SparseMap {
-  /** What the file takes with its holes. */
+  /** The file's size, including its holes. */
   readonly sizeBytes: number;
   readonly parts: readonly SparsePart[];
 }

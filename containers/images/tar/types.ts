@@ -1,11 +1,11 @@
 import type { FileAttributes } from "../../../platform/archives.ts";
 
-/** What an archive says of one name. Texts hold a character for each byte, since names need not be UTF-8. */
+/** One entry of an archive. Its strings hold a character for each byte, since names need not be UTF-8. */
 export interface TarEntry extends FileAttributes {
   readonly path: string;
   /** `name`: another name of the file at `link`, a path of the archive. */
   readonly kind: "file" | "directory" | "link" | "name" | "character" | "block" | "fifo";
-  /** Of a file; its holes included. */
+  /** The size of a file, including its holes. */
   readonly sizeBytes: number;
   readonly link: string;
   readonly major: number;

@@ -32,7 +32,7 @@ export function plainEntry(entry: Partial<TarEntry> & Pick<TarEntry, "path" | "k
   };
 }
 
-/** What stands before a file's bytes: its header, and before that one the PAX records for what a header cannot hold. */
+/** Encodes an entry's header, preceded by PAX records for the values that a header cannot hold. */
 export function encodeEntry(entry: TarEntry): Uint8Array<ArrayBuffer> {
   const records: PaxRecord[] = [];
   const needsRecord = (text: string) => text.length > 100 || !/^[\x20-\x7e]*$/.test(text);
@@ -61,7 +61,7 @@ export function encodeEntry(entry: TarEntry): Uint8Array<ArrayBuffer> {
 function headerOf(entry: TarEntry, type: string): Uint8Array<ArrayBuffer> {
   const block = new Uint8Array(blockBytes);
   const text = (at: number, length: number, value: string) => block.set(fromLatin1(value.slice(0, length)), at);
-  /** What does not fit is said in a record, and 0 here. */
+  /** A value that does not fit is written as 0 here, and in full in a PAX record. */
   const octal = (at: number, length: number, value: number) =>
     text(at, length, (value >= 0 && value < 8 ** (length - 1) ? value : 0).toString(8).padStart(length - 1, "0"));
   text(0, 100, entry.path);

@@ -2,20 +2,20 @@
 
 import { isRecord, tryParseJson } from "../../../base/json.ts";
 
-/** What one plug-in is told, beside what it gets for each pod. */
+/** The configuration of one plug-in, without the arguments that it gets for each pod. */
 export type PluginConfig = Readonly<Record<string, unknown>> & { readonly type: string };
 
 export interface NetworkConfig {
   readonly name: string;
-  /** Of the protocol that its plug-ins are spoken to in. */
+  /** The version of the CNI protocol that is spoken to the plug-ins. */
   readonly version: string;
   /** In this order a pod is connected. */
   readonly plugins: readonly PluginConfig[];
-  /** Its plug-ins may be asked whether a pod is still connected. */
+  /** Whether the plug-ins may be asked if a pod is still connected. */
   readonly canCheck: boolean;
 }
 
-/** What is wrong, and where: a file, or a plug-in. */
+/** A problem with a configuration file or a plug-in. */
 export class CniError extends Error {
   override readonly name = "CniError";
 }
@@ -24,7 +24,7 @@ export class CniError extends Error {
 const versions = ["0.3.0", "0.3.1", "0.4.0", "1.0.0", "1.1.0"];
 const firstWithCheck = "0.4.0";
 
-/** Of a directory's files those that are configurations, the first of which counts, as containerd has it. */
+/** Returns the configuration files among a directory's names, sorted. The first counts, as in containerd. */
 export function configFiles(names: readonly string[]): string[] {
   return names.filter((name) => /\.(conf|conflist|json)$/.test(name)).sort();
 }
@@ -85,7 +85,10 @@ function isProgramName(value: unknown): value is string {
   return typeof value === "string" && /^[^/]+$/.test(value) && value !== "." && value !== "..";
 }
 
-/** What a plug-in reads of its standard input. @param previous the result so far; null: there is none */
+/**
+ * Builds the JSON that a plug-in reads from its standard input.
+ * @param previous the result so far; null: there is none
+ */
 export function requestOf({ name, version }: NetworkConfig, plugin: PluginConfig, previous: unknown): string {
   const ofList = { name, cniVersion: version };
   return JSON.stringify({ ...plugin, ...ofList, ...(previous === null ? {} : { prevResult: previous }) });

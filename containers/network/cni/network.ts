@@ -18,7 +18,7 @@ export interface CniDeps extends PluginDeps {
 /** The sandbox whose network is to be made. */
 export interface ConnectedSandbox {
   readonly id: string;
-  /** Of the process that holds its namespaces. */
+  /** The process that holds the sandbox's namespaces. */
   readonly pid: number;
   /** Absolute, its own: what DEL must know lies there. */
   readonly directory: string;

@@ -49,7 +49,7 @@ inOwnNetwork(import.meta.url, () => {
         await ran("nsenter", `--net=/proc/${pid}/ns/net`, "ip", "address", "del", "10.22.0.2/24", "dev", "eth0");
         match(await plugins.findFault(sandbox.directory) ?? "", /CNI plug-in bridge of network pods \(CHECK\)/);
 
-        // By what it was made, though the configuration has gone.
+        // The pod is disconnected with the configuration that connected it, though that file has gone.
         await Deno.remove(configDirectory, { recursive: true });
         await plugins.disconnect(sandbox.directory);
         await plugins.disconnect(sandbox.directory);

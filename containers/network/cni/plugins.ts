@@ -10,7 +10,7 @@ export interface PluginDeps {
   readonly timers: Timers;
 }
 
-/** What the protocol says of a pod, the same for every plug-in and command. */
+/** The CNI arguments that describe a pod. They are the same for every plug-in and command. */
 export interface Attachment {
   readonly containerId: string;
   /** A file of the pod's network namespace; "" when it has gone. */

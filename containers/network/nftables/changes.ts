@@ -12,7 +12,7 @@ export interface Layout {
 
 export interface SetShape {
   readonly key: readonly Field[];
-  /** Of a map. */
+  /** The fields of a map's values; absent for a plain set. */
   readonly value?: readonly Field[];
 }
 
@@ -24,7 +24,7 @@ export interface Chain {
 
 export const emptyLayout: Layout = { sets: new Map(), chains: new Map() };
 
-/** Whatever was there before. */
+/** Replaces a table with an empty one, whatever it held. */
 export function emptyTable(table: string): Change[] {
   return [...dropTable(table), [messageTypes.newTable, [[1, table]]]];
 }

@@ -1,7 +1,7 @@
 import { type Attribute, u32 } from "../netlink.ts";
 import { compare, equal, expression, register } from "../rules.ts";
 
-/** What rules read of a packet, and look up in sets. Each field takes four bytes of a key. */
+/** A packet field that rules read and look up in sets. Each field takes four bytes of a key. */
 export interface Field {
   /** The number of its type in the program `nft`, which shows elements by it. The kernel does not care. */
   readonly type: number;

@@ -2,7 +2,7 @@ import { type Attribute, decodeAttributes, encodeMessage, flags, u32 } from "../
 import { protocolNumbers } from "../rules.ts";
 import { ask, type Session } from "./session.ts";
 
-/** What the kernel remembers of UDP clients (linux/netfilter/nfnetlink_conntrack.h). */
+/** A UDP flow in the kernel's connection tracking (linux/netfilter/nfnetlink_conntrack.h). */
 
 /** Both `ip:port`. */
 export interface TrackedFlow {
