@@ -93,8 +93,10 @@ async function record(spec: ClusterSpec, name: AddOn, enabled: boolean): Promise
   if (afterChange !== undefined) note(afterChange);
 }
 
+/** The default StorageClass has never had the label, so its provisioner tells it from a user's class of that name. */
 function isOurs(found: KubeObject, [, wanted]: Manifest): boolean {
-  return found.metadata?.labels?.[managedByLabel] === wanted.metadata?.labels?.[managedByLabel];
+  return found.metadata?.labels?.[managedByLabel] === wanted.metadata?.labels?.[managedByLabel] &&
+    dig(found, "provisioner") === dig(wanted, "provisioner");
 }
 
 function nameOf([{ kind }, { metadata }]: Manifest): string {

@@ -76,7 +76,8 @@ Deno.test("commands keep what the manual says that they keep", async (t) => {
   await t.step(
     "a restore whose pods are not Ready again exits with 3, and keeps the cluster and its logs",
     async () => {
-      await test.ok("annotate", "pods", "--all", "sauropod.dev/crash=true");
+      // The annotation is read when a container starts, which then fails.
+    await test.ok("annotate", "pods", "--all", "sauropod.dev/exit-after=never");
       await test.clusterOk("backup", "save", files.backup);
       await Deno.writeTextFile(`${root}/logs/earlier.log`, "");
       const { code, stderr } = await test.cluster(["backup", "restore", files.backup, "--wait", "30s"], {
