@@ -1,5 +1,6 @@
 /** Carries out one member's Works. It has a queue and informers of its own, so a slow member delays no other. */
 import { clone, equalJson } from "../api/json_value.ts";
+import { isDeleted } from "../api/meta.ts";
 import { apiVersionOf, defineResource, namespaces, type ResourceInfo } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
 import {
@@ -14,23 +15,26 @@ import {
 } from "../client/mod.ts";
 import { serverSideApply } from "./apply.ts";
 import { onChange, type Scope } from "./context.ts";
+import { isDependency } from "./core/binding.ts";
 import { includesFields } from "./core/health.ts";
 import { replicasOf, setPath } from "./core/kinds.ts";
 import {
-  conflictAnnotation,
   executionNamespace,
+  hubLabel,
+  isContainer,
   kindKey,
   managedLabel,
-  preservedAnnotation,
   referenceOf,
   retainReplicasLabel,
-  templateUidAnnotation,
   uniqueName,
 } from "./core/names.ts";
+import { isKept } from "./core/ownership.ts";
 import { manifestOf, originOf } from "./core/render.ts";
 import { memberStatus, type Outcome, workStatus } from "./core/work_status.ts";
 import { type Hub, isWorkOf } from "./hub.ts";
-import { driftRepairMs, maxRetryMs, memberWorkers } from "./limits.ts";
+import { Inventory } from "./inventory.ts";
+import { driftRepairMs, informerLagMs, maxRetryMs, memberWorkers } from "./limits.ts";
+import { MemberObjects } from "./member_objects.ts";
 import { type Member, whileReady } from "./members.ts";
 import { works } from "./resources.ts";
 import type { Kind, Template, Work, WorkStatus } from "./types.ts";
@@ -74,6 +78,7 @@ interface Memory {
 class Executor {
   readonly #hub: Hub;
   readonly #member: Member;
+  readonly #objects: MemberObjects;
   readonly #scope: Scope;
   readonly #namespace: string;
   /** Its keys are the names of Works. */
@@ -88,6 +93,8 @@ class Executor {
     this.#scope = scope;
     this.#namespace = executionNamespace(member.name);
     this.#queue = scope.queue(memberWorkers, (name) => this.#reconcile(name));
+    this.#objects = new MemberObjects(member.rest, hub.id);
+    scope.queue(1, () => this.#objects.announce()).add("");
   }
 
   enqueue({ metadata }: Readonly<Work>): void {
@@ -123,7 +130,7 @@ class Executor {
     if (work.spec.suspendDispatching === true) {
       return { reason: "SuspendDispatching", message: "Dispatching is suspended" };
     }
-    const manifest = manifestOf(work);
+    const manifest = labelled(manifestOf(work), this.#hub.id);
     const kind = this.#kindOf(work);
     const informer = this.#informerOf(kind.info);
     const { applied } = memory;
@@ -137,20 +144,21 @@ class Executor {
     }
     delete memory.behindSince;
     // The informer does not show an object that the member had before.
-    const object = (isBehind ? undefined : informer.get(keyOf(manifest))) ?? await this.#get(kind.info, manifest);
+    let object = (isBehind ? undefined : informer.get(keyOf(manifest))) ?? await this.#objects.get(kind.info, manifest);
+    if (object !== undefined && isKept(object, this.#hub.id)) {
+      object = await this.#objects.adopt(kind.info, object, originOf(manifest));
+    }
     const isOurs = object !== undefined && originOf(object) === originOf(manifest);
-    if (object !== undefined && !isOurs && manifest.metadata?.annotations?.[conflictAnnotation] !== "overwrite") {
-      // A namespace is shared with the member, which keeps it as it is.
-      if (kind.info.kind === namespaces.kind) return { object, kind };
+    const conflict = object === undefined || isOurs ? undefined : await this.#objects.conflictWith(object, manifest);
+    if (object !== undefined && conflict !== undefined) {
+      // A namespace is shared with the member, which keeps it as it is. One that is terminating has to be created again.
+      if (kind.info.kind === namespaces.kind && !isDeleted(object)) return { object, kind };
       this.#queue.addAfter(name, maxRetryMs);
-      return {
-        reason: "Conflict",
-        message: "The member has such an object already, and conflictResolution is not Overwrite",
-      };
+      return { reason: "Conflict", message: conflict };
     }
 
-    const wanted = object === undefined ? manifest : adapted(manifest, object, kind);
-    if (wasApplied && isOurs) {
+    const wanted = object === undefined ? creating(manifest) : adapted(manifest, object, kind, isOurs);
+    if (wasApplied && isOurs && object !== undefined) {
       // Admission may have changed a field, so what the last apply left counts as right.
       if (object.metadata?.resourceVersion === applied?.resourceVersion || includesFields(object, wanted)) {
         return { object, kind };
@@ -158,7 +166,6 @@ class Executor {
       const waitMs = (applied?.at ?? -Infinity) + driftRepairMs - clock.monotonic();
       if (waitMs > 0) return void this.#queue.addAfter(name, waitMs);
     }
-    // Not forced on creation: an object that somebody has made in the meantime keeps its values.
     const stored = await serverSideApply(this.#member.transport, kind.info, wanted, object !== undefined);
     memory.applied = { at: clock.monotonic(), resourceVersion: stored.metadata?.resourceVersion ?? "" };
     return { object: stored, kind };
@@ -185,25 +192,16 @@ class Executor {
     if (work?.spec.removing !== true) return;
     const manifest = manifestOf(work);
     const { info } = this.#kindOf(work);
-    const { namespace, name: objectName } = referenceOf(manifest);
-    const isNamespace = kindKey(manifest) === "/Namespace";
-    // What it contains goes first, since some of that may have to be preserved.
-    if (isNamespace && this.#hub.works.byIndex("contents", `${this.#namespace}/${objectName}`).length > 0) {
-      return this.#queue.addAfter(name, driftRepairMs);
-    }
-    const object = await this.#get(info, manifest);
-    if (object !== undefined && originOf(object) === originOf(manifest)) {
-      const { rest } = this.#member;
-      const { uid = "", annotations = {} } = object.metadata ?? {};
-      if (work.spec.preserveResourcesOnDeletion === true || (isNamespace && preservedAnnotation in annotations)) {
-        const mark = { metadata: { annotations: { [preservedAnnotation]: "true" } } };
-        if (namespace !== undefined) await rest.patch(namespaces, { name: namespace }, "merge", mark);
-        const metadata = { uid, labels: { [managedLabel]: null }, annotations: { [templateUidAnnotation]: null } };
-        await rest.patch(info, omitUndefined({ namespace, name: objectName }), "merge", { metadata });
-      } else {
-        await rest.delete(info, objectName, namespace, { propagationPolicy: "Background", preconditions: { uid } })
-          .catch(nullIfNotFound);
-      }
+    // The contents of a namespace or a CRD go first, since some may have to be preserved.
+    if (this.#contentsOf(manifest).some(({ spec }) => spec.removing)) return this.#queue.addAfter(name, informerLagMs);
+    const object = await this.#objects.get(info, manifest);
+    if (object !== undefined && originOf(object) === originOf(manifest) && !isDeleted(object)) {
+      const preserves = work.spec.preserveResourcesOnDeletion === true;
+      const dependent = preserves ? undefined : await this.#dependentOf(work, object);
+      if (dependent === "changing") return this.#queue.addAfter(name, driftRepairMs);
+      if (preserves) await this.#objects.release(info, object);
+      else if (dependent !== undefined) await this.#objects.keep(info, object, dependent);
+      else await this.#objects.delete(info, object);
     }
     const { uid = "", resourceVersion = "" } = work.metadata ?? {};
     await client.delete(works, name, this.#namespace, { preconditions: { uid, resourceVersion } }).catch(
@@ -211,9 +209,23 @@ class Executor {
     );
   }
 
-  async #get(info: ResourceInfo, manifest: Readonly<Template>): Promise<Template | undefined> {
-    const { name, namespace } = referenceOf(manifest);
-    return await this.#member.rest.get<Template>(info, name, namespace).catch(nullIfNotFound) ?? undefined;
+  /** Finds an object that the deletion would take along or break. Only the member knows them all. */
+  async #dependentOf(work: Readonly<Work>, object: Readonly<Template>): Promise<Template | "changing" | undefined> {
+    const inventory = new Inventory(this.#member.rest, this.#hub.id);
+    if (isContainer(object)) return this.#contentsOf(object).map(manifestOf)[0] ?? await inventory.dependentOf(object);
+    const user = isDependency(work) ? await inventory.userOf(object) : undefined;
+    if (user === undefined) return undefined;
+    const usersWork = this.#hub.works.get(`${this.#namespace}/${uniqueName(referenceOf(user))}`);
+    const { applied = true, appliedMessage } = usersWork === undefined ? {} : memberStatus(usersWork);
+    if (!applied && appliedMessage === undefined) return "changing";
+    // The user's Work may have been carried out since the user was seen.
+    return (await inventory.userOf(object))?.metadata?.uid === user.metadata?.uid ? user : "changing";
+  }
+
+  #contentsOf(object: Readonly<Template>): Readonly<Work>[] {
+    return isContainer(object)
+      ? this.#hub.works.byIndex("contents", `${this.#namespace}/${object.metadata?.name}`)
+      : [];
   }
 
   #kindOf(work: Readonly<Work>): Kind {
@@ -237,8 +249,20 @@ class Executor {
   }
 }
 
+function labelled(manifest: Readonly<Template>, hubId: string): Template {
+  return {
+    ...manifest,
+    metadata: { ...manifest.metadata, labels: { ...manifest.metadata?.labels, [hubLabel]: hubId } },
+  };
+}
+
+/** An apply ignores the resourceVersion when it creates, and so this one fails only if somebody else was faster. */
+function creating(manifest: Readonly<Template>): Template {
+  return { ...manifest, metadata: { ...manifest.metadata, resourceVersion: "1" } };
+}
+
 /** The manifest for an update of this very object. Under Karmada's label it keeps the replicas that the member has set. */
-function adapted(manifest: Readonly<Template>, object: Readonly<Template>, kind: Kind): Template {
+function adapted(manifest: Readonly<Template>, object: Readonly<Template>, kind: Kind, isOurs: boolean): Template {
   const { uid, resourceVersion } = object.metadata ?? {};
   const replicas = replicasOf(kind, object);
   // An evacuation still scales to zero, and a failback up from there.
@@ -246,7 +270,11 @@ function adapted(manifest: Readonly<Template>, object: Readonly<Template>, kind:
     Boolean(replicas && replicasOf(kind, manifest));
   const wanted: Template = {
     ...(retains ? clone(manifest) : manifest),
-    metadata: omitUndefined({ ...manifest.metadata, uid, resourceVersion: retains ? resourceVersion : undefined }),
+    metadata: omitUndefined({
+      ...manifest.metadata,
+      uid,
+      resourceVersion: retains || !isOurs ? resourceVersion : undefined,
+    }),
   };
   if (retains) setPath(wanted, kind.scale?.spec ?? [], replicas);
   return wanted;

@@ -5,7 +5,7 @@ import type { KubeObject } from "../api/meta.ts";
 import { customResourceDefinitions, type ResourceInfo } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
 import type { RestClient } from "../client/mod.ts";
-import { templateKeyOf } from "./core/binding.ts";
+import { placesNothing, templateKeyOf } from "./core/binding.ts";
 import { termsOf } from "./core/choose.ts";
 import { builtInKinds, customKind, keyOfKind } from "./core/kinds.ts";
 import { kindKey, templateKey } from "./core/names.ts";
@@ -58,8 +58,8 @@ export async function explain(client: RestClient, reference: TemplateReference):
   if (better !== undefined && better.metadata !== policy?.metadata) {
     lines.push(`The ${titleOf(better)} ranks higher, but came later and does not preempt.`);
   }
-  if (binding === undefined) return [...lines, "It is in no member."];
-  const needers = binding.spec.requiredBy?.map((each) => each.name) ?? [];
+  if (binding === undefined || placesNothing(binding)) return [...lines, "It is in no member."];
+  const needers = binding.spec.requiredBy?.map((each) => each.name).filter((each) => each !== "") ?? [];
   if (needers.length > 0) lines.push(`It follows the workloads that need it: ${needers.join(", ")}.`);
   for (const type of ["Scheduled", "Moving"]) {
     const { status, reason, message } = findCondition(binding, type) ?? {};

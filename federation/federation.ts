@@ -1,6 +1,6 @@
 import { backoffMs } from "../base/backoff.ts";
 import { errorMessage } from "../base/errors.ts";
-import { createEventRecorder, createRestClient } from "../client/mod.ts";
+import { createEventRecorder, createRestClient, type RestClient } from "../client/mod.ts";
 import type { Component } from "../platform/mod.ts";
 import { serverSideApply } from "./apply.ts";
 import { startClusterStatus } from "./cluster_status.ts";
@@ -9,6 +9,7 @@ import { managerName } from "./core/names.ts";
 import { hubObjects } from "./definitions/mod.ts";
 import { startExecutors } from "./executor.ts";
 import { observeHub } from "./hub.ts";
+import { clusterIdOf } from "./inventory.ts";
 import { maxRetryMs } from "./limits.ts";
 import { startMembers } from "./members.ts";
 import { startPropagation } from "./propagation.ts";
@@ -22,16 +23,19 @@ export function startFederation(deps: FederationDeps): Component {
   const recorder = createEventRecorder({ component: managerName }, { ...deps, client: hub });
 
   async function start(): Promise<void> {
-    await install(deps, scope.signal);
+    const id = await install(deps, hub, scope.signal);
+    if (id === undefined) return;
     const members = startMembers(hub, scope, deps);
     await members.synced;
-    const base = { deps, scope, client: hub, recorder, members };
+    const base = { id, deps, scope, client: hub, recorder, members };
     startClusterStatus(base);
     const observed = await observeHub(base);
     startPropagation(observed);
     startExecutors(observed);
     startRebalancer(observed);
-    startMultiClusterServices({ hub, members, scope }, deps);
+    startMultiClusterServices({ hub, hubId: id, members, scope }, deps);
+    const reinstall = scope.queue(1, async () => void await install(deps, hub, scope.signal));
+    observed.templates.subscribeUndefined(({ spec }) => spec.group.endsWith(".karmada.io") && reinstall.add(""));
   }
 
   return {
@@ -43,14 +47,22 @@ export function startFederation(deps: FederationDeps): Component {
   };
 }
 
-/** Applies the CRDs and roles, until it succeeds or `signal` aborts. */
-async function install({ hub, log, timers }: FederationDeps, signal: AbortSignal): Promise<void> {
+/** Applies the CRDs and roles. Resolves with the hub's ID when that has succeeded, or with undefined when `signal` aborts. */
+async function install(
+  { hub, log, timers }: FederationDeps,
+  client: RestClient,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   for (let failures = 0; !signal.aborted; failures++) {
     try {
-      return void await Promise.all(hubObjects().map(([info, object]) => serverSideApply(hub, info, object)));
+      await Promise.all(hubObjects().map(([info, object]) => serverSideApply(hub, info, object)));
+      const id = await clusterIdOf(client);
+      if (id === undefined) throw new Error("the namespace kube-system does not exist yet");
+      return id;
     } catch (error) {
       log.warn("cannot install the federation's definitions", { error: errorMessage(error) });
       await timers.sleep(backoffMs({ initialMs: 100, maxMs: maxRetryMs }, failures), signal).catch(() => {});
     }
   }
+  return undefined;
 }

@@ -3,9 +3,9 @@ import type { KubeObject } from "../api/meta.ts";
 import type { ResourceInfo } from "../api/resources.ts";
 import type { EventRecorder, Informer, InformerOptions, RestClient } from "../client/mod.ts";
 import type { FederationDeps, Scope } from "./context.ts";
-import { dependencyKeysOf, templateKeyOf } from "./core/binding.ts";
+import { containerKeys, dependencyKeysOf, templateKeyOf } from "./core/binding.ts";
 import { referenceOf, templateKey } from "./core/names.ts";
-import { manifestOf, originOf } from "./core/render.ts";
+import { definitionNameOf, manifestOf, originOf } from "./core/render.ts";
 import { selectorKeys } from "./core/select.ts";
 import type { Members } from "./members.ts";
 import * as resources from "./resources.ts";
@@ -50,6 +50,8 @@ export class KindPair<T extends KubeObject> {
 }
 
 export interface Hub {
+  /** The uid of the hub's `kube-system`. It marks the hub's objects in members. */
+  readonly id: string;
   readonly deps: FederationDeps;
   readonly scope: Scope;
   readonly client: RestClient;
@@ -59,14 +61,16 @@ export interface Hub {
   /** Index `selector`: see `selectorKeys`. */
   readonly policies: KindPair<PropagationPolicy>;
   readonly overrides: KindPair<OverridePolicy>;
-  /** Indexes `template` and `dependency`, both by template key. */
+  /** Indexes `template`, `dependency` and `container`, all by template key, and `definition` by the uid of the CRD. */
   readonly bindings: KindPair<ResourceBinding>;
-  /** Indexes `template`, and `contents` by `EXECUTION NAMESPACE/NAMESPACE OF THE MANIFEST`. */
+  /** Indexes `template`, and `contents` by `EXECUTION NAMESPACE/NAME` of the manifest's namespace and CRD. */
   readonly works: Informer<Work>;
 }
 
 /** Resolves when every informer has its first list: deciding on less would delete what is merely not known yet. */
-export async function observeHub(base: Pick<Hub, "deps" | "scope" | "client" | "recorder" | "members">): Promise<Hub> {
+export async function observeHub(
+  base: Pick<Hub, "id" | "deps" | "scope" | "client" | "recorder" | "members">,
+): Promise<Hub> {
   const { scope, client, deps } = base;
   const bySelector = { indexers: { selector: selectorKeys } };
   const hub: Hub = {
@@ -84,12 +88,20 @@ export async function observeHub(base: Pick<Hub, "deps" | "scope" | "client" | "
       resources.resourceBindings,
       resources.clusterResourceBindings,
     ], {
-      indexers: { template: (binding) => [templateKeyOf(binding)], dependency: dependencyKeysOf },
+      indexers: {
+        template: (binding) => [templateKeyOf(binding)],
+        dependency: dependencyKeysOf,
+        container: (binding) => containerKeys(templateKeyOf(binding), binding.spec.definition),
+        definition: ({ spec }) => spec.definition === undefined ? [] : [spec.definition.uid],
+      },
     }),
     works: scope.inform<Work>(client, resources.works, {
       indexers: {
         template: workTemplateKeys,
-        contents: (work) => [`${work.metadata?.namespace}/${manifestOf(work).metadata?.namespace}`],
+        contents: (work) =>
+          [manifestOf(work).metadata?.namespace ?? "", definitionNameOf(work)].map((name) =>
+            `${work.metadata?.namespace}/${name}`
+          ),
       },
     }),
   };

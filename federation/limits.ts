@@ -26,7 +26,7 @@ export const summaryDelayMs = 2_000;
 /** Changes of status wait this long, so that those of several members cost one write. */
 export const statusDelayMs = 50;
 export const policyStatusDelayMs = 250;
-/** An object that a workload no longer needs stays this long, in case that the workload's binding is only being replaced. */
+/** An object that a workload no longer needs stays this long, in case that the workload is only being replaced. */
 export const dependencyDelayMs = 2_000;
 /** An object that many workloads need follows them after this. */
 export const sharedDependencyDelayMs = 500;
@@ -39,5 +39,8 @@ export const maxRetryMs = 5_000;
 export const maxRequiredBy = 16;
 /** The longest message of a condition, in UTF-8 bytes. Members' errors are cut to it. */
 export const maxMessageBytes = 2_048;
+/** Concurrent requests, and objects in one response, while all kinds of a member are listed. */
+export const inventoryRequests = 8;
+export const inventoryPage = 500;
 /** Items of any list in a policy. */
 export const maxPolicyItems = 1_000;

@@ -1,7 +1,7 @@
 /** Runs the reconciliation of templates, and decides which changes call for it. */
 import { equalJson } from "../api/json_value.ts";
 import { onChange } from "./context.ts";
-import { dependencyKeysOf, templateKeyOf } from "./core/binding.ts";
+import { containerKeys, dependencyKeysOf, templateKeyOf } from "./core/binding.ts";
 import { kindKey, referenceOf, splitTemplateKey, templateKey } from "./core/names.ts";
 import { selectorKeys } from "./core/select.ts";
 import { type Hub, workTemplateKeys } from "./hub.ts";
@@ -57,6 +57,13 @@ export function startPropagation(hub: Hub): void {
     binding: Readonly<ResourceBinding> | undefined,
   ): void {
     for (const each of [old, binding]) if (each !== undefined) queue.addAfter(templateKeyOf(each), statusDelayMs);
+    const isRegrouped = old === undefined || binding === undefined ||
+      !equalJson(old.spec.definition, binding.spec.definition);
+    for (const each of isRegrouped ? [old, binding] : []) {
+      for (const key of each ? containerKeys(templateKeyOf(each), each.spec.definition) : []) {
+        queue.addAfter(key, statusDelayMs);
+      }
+    }
     const [before = [], after = []] = [old, binding].map((each) => each && dependencyKeysOf(each));
     if (old?.metadata?.generation === binding?.metadata?.generation && equalJson(before, after)) return;
     for (const key of after) {

@@ -1,5 +1,6 @@
 import type { CustomResourceDefinition } from "../api/gen/types.ts";
 import { equalJson } from "../api/json_value.ts";
+import { isDeleted } from "../api/meta.ts";
 import { customResourceDefinitions, services } from "../api/resources.ts";
 import { createRestClient, type Informer, type RestClient } from "../client/mod.ts";
 import { type FederationDeps, onChange, type Scope } from "./context.ts";
@@ -24,6 +25,8 @@ export class Templates {
   readonly #definitions: Informer<CustomResourceDefinition>;
   /** Undefined for a kind that the hub does not serve at the moment. */
   readonly #watched = new Map<string, Watched | undefined>();
+  /** By template key, the uid of the template whose deletion a watch has shown. */
+  readonly #deleted = new Map<string, string | undefined>();
   readonly #listeners: ((key: string) => void)[] = [];
   readonly #kindListeners: (() => void)[] = [];
 
@@ -56,6 +59,20 @@ export class Templates {
     return this.#watched.get(key);
   }
 
+  /** Whether a watch has shown that the template was deleted at once, which rules out `--cascade=orphan`. */
+  sawDeleted(key: string, uid: string): boolean {
+    return this.#deleted.get(key) === uid;
+  }
+
+  forgetDeletion(key: string): void {
+    this.#deleted.delete(key);
+  }
+
+  /** Calls `listener` with each CRD that is deleted. */
+  subscribeUndefined(listener: (definition: Readonly<CustomResourceDefinition>) => void): void {
+    this.#definitions.subscribe({ deleted: listener });
+  }
+
   #kindOf(key: string): Kind | undefined {
     if (!isPropagatedKind(key)) return undefined;
     return builtInKinds.get(key) ??
@@ -81,6 +98,13 @@ export class Templates {
         indexers: { namespace: ({ metadata }) => [metadata?.namespace ?? ""] },
       },
     );
+    informer.subscribe({
+      deleted: (object) => {
+        // An object that is merely missing from a new list has an older resourceVersion than the informer.
+        if (isDeleted(object) || object.metadata?.resourceVersion !== informer.resourceVersion) return;
+        this.#deleted.set(templateKey(referenceOf(object)), object.metadata?.uid);
+      },
+    });
     onChange(informer, (object) => this.#changed(object));
     return { kind, informer };
   }

@@ -197,8 +197,15 @@ export interface Assignment {
   homeClusters?: string[];
 }
 
+export interface DefinitionReference {
+  readonly name: string;
+  readonly uid: string;
+}
+
 export interface BindingSpec extends PropagationSettings, Assignment {
   resource: TemplateReference & { uid?: string };
+  /** Extension: the CRD of a custom resource. */
+  definition?: DefinitionReference;
   replicas?: number;
   /** Workloads that depend on the template, and their members. */
   requiredBy?: { namespace?: string; name: string; clusters: TargetCluster[] }[];
@@ -235,6 +242,7 @@ export interface Template extends KubeObject {
 export interface Kind {
   readonly info: ResourceInfo;
   readonly isCustom: boolean;
+  readonly definition?: DefinitionReference;
   /** The paths of the wanted and of the observed number of replicas, for a kind whose replicas can be divided. */
   readonly scale?: { readonly spec: readonly string[]; readonly status: readonly string[] };
 }

@@ -1,9 +1,10 @@
 import { omitUndefined } from "../../base/objects.ts";
 import type { TransportOptions } from "../../client/mod.ts";
 import { usageError } from "../../cluster/errors.ts";
+import { leaveMember } from "../../cluster/federation/departure.ts";
 import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
 import { federationKubeconfig, writeFederationKubeconfig } from "../../cluster/federation/kubeconfig.ts";
-import { joinMember, leaveMember } from "../../cluster/federation/membership.ts";
+import { joinMember } from "../../cluster/federation/membership.ts";
 import { memberSpecOf } from "../../cluster/federation/names.ts";
 import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";

@@ -1,14 +1,32 @@
 import { dig } from "../../api/json_value.ts";
 import { errorMessage } from "../../base/errors.ts";
-import { nullIfNotFound } from "../../client/mod.ts";
+import { nullIfNotFound, type RestClient } from "../../client/mod.ts";
+import { stretched } from "../../cluster/deadlines.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
-import { listMembers, nameOf, readyCondition, withHub } from "../../cluster/federation/members.ts";
+import {
+  connect,
+  listMembers,
+  nameOf,
+  readCredentials,
+  readyCondition,
+  withHub,
+} from "../../cluster/federation/members.ts";
 import { memberSpecOf } from "../../cluster/federation/names.ts";
 import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
 import { balancerUrl } from "../../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";
-import { type Cluster, clusterResourceBindings, type ResourceBinding, resourceBindings } from "../../federation/mod.ts";
+import {
+  type Cluster,
+  clusterIdOf,
+  clusterResourceBindings,
+  Inventory,
+  placesNothing,
+  type ResourceBinding,
+  resourceBindings,
+  type UnaccountedObject,
+} from "../../federation/mod.ts";
+import { raceTimeout } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { print, redraw, table } from "../output.ts";
 
@@ -33,6 +51,8 @@ interface MemberRow {
   readonly region: string;
   readonly nodes: { readonly ready: number; readonly all: number };
   readonly taints: readonly string[];
+  /** The hub's objects in the member that no Work stands for. Null if the member could not be searched. */
+  readonly unaccounted: readonly UnaccountedObject[] | null;
 }
 
 interface Placement {
@@ -47,9 +67,15 @@ interface Placement {
   readonly detail: string;
 }
 
+/** By member. */
+type Searches = Map<string, Promise<MemberRow["unaccounted"]>>;
+
 const periodMs = 1_000;
-/** Rows of the table; `-o json` has all. */
-const shownPlacementsMax = 40;
+/** A search lists every kind of a member, so `--watch` repeats it less often. */
+const searchPeriodMs = 10_000;
+const searchLimitMs = 5_000;
+/** Rows of a table; `-o json` has all. */
+const shownRowsMax = 40;
 
 /** `cluster federation status`. @returns 3 unless every member is Ready */
 export async function status(
@@ -58,38 +84,64 @@ export async function status(
 ): Promise<number> {
   const platform = toolPlatform();
   const format = (state: FederationStatus) => output === "json" ? JSON.stringify(state, null, 2) : statusText(state);
+  const searches: Searches = new Map();
+  let searchedAt = platform.clock.monotonic();
   while (watch) {
-    const text = await readStatus(hub, platform).then(format, (error) => {
+    if (platform.clock.monotonic() - searchedAt >= searchPeriodMs) {
+      searches.clear();
+      searchedAt = platform.clock.monotonic();
+    }
+    const text = await readStatus(hub, searches, platform).then(format, (error) => {
       if (!(error instanceof CliError)) throw error;
       return errorMessage(error);
     });
     redraw(text.split("\n"));
     await platform.timers.sleep(periodMs);
   }
-  const state = await readStatus(hub, platform);
+  const state = await readStatus(hub, searches, platform);
   print(format(state));
   return state.members.every((each) => each.state === "Ready") ? exitCode.ok : exitCode.notReady;
 }
 
-function readStatus(hub: ClusterSpec, platform: Platform): Promise<FederationStatus> {
+function readStatus(hub: ClusterSpec, searches: Searches, platform: Platform): Promise<FederationStatus> {
   return withHub(hub, platform, async (client) => {
     const [members, ...bindings] = await Promise.all([
       listMembers(client),
       client.list<ResourceBinding>(resourceBindings).catch(nullIfNotFound),
       client.list<ResourceBinding>(clusterResourceBindings).catch(nullIfNotFound),
     ]);
-    const rows = await Promise.all(members.map((member) => memberRow(hub, member)));
+    const rows = await Promise.all(members.map(async (member) => {
+      const row = await memberRow(hub, member);
+      const search = () => findUnaccounted(client, member, platform).catch(() => null);
+      return {
+        ...row,
+        unaccounted: row.state === "Ready" ? await searches.getOrInsertComputed(row.name, search) : null,
+      };
+    }));
     const ready = new Set(rows.filter(({ state }) => state === "Ready").map(({ name }) => name));
     return {
       name: hub.name,
       apiServer: balancerUrl(hub),
       members: rows,
-      placements: bindings.flatMap((list) => list?.items ?? []).map((binding) => placementOf(binding, ready)),
+      placements: bindings.flatMap((list) => list?.items ?? []).filter((binding) => !placesNothing(binding)).map((
+        binding,
+      ) => placementOf(binding, ready)),
     };
   });
 }
 
-async function memberRow(hub: ClusterSpec, member: Cluster): Promise<MemberRow> {
+async function findUnaccounted(
+  hub: RestClient,
+  member: Cluster,
+  platform: Platform,
+): Promise<MemberRow["unaccounted"]> {
+  using connection = connect(await readCredentials(hub, member), platform);
+  const inventory = new Inventory(connection.client, await clusterIdOf(hub) ?? "");
+  const search = inventory.unaccounted(hub, nameOf(member)).catch(() => null);
+  return await raceTimeout(platform.timers, stretched(searchLimitMs), search, () => null);
+}
+
+async function memberRow(hub: ClusterSpec, member: Cluster): Promise<Omit<MemberRow, "unaccounted">> {
   const { metadata, spec, status } = member;
   const name = nameOf(member);
   const condition = readyCondition(member);
@@ -128,18 +180,27 @@ function placementOf({ spec, status }: ResourceBinding, readyMembers: ReadonlySe
 }
 
 export function statusText({ members, placements }: Pick<FederationStatus, "members" | "placements">): string {
-  const memberTable = table(
+  return [memberTable(members), placementTable(placements), unaccountedTable(members)].filter((part) => part !== "")
+    .join("\n\n");
+}
+
+function memberTable(members: readonly MemberRow[]): string {
+  return table(
     ["MEMBER", "STATE", "ZONES", "NODES", "VERSION", "API", "DETAIL"],
-    members.map(({ name, state, zones, nodes, version, apiServer, message, taints }) => {
-      const detail = message || taints.join(",");
+    members.map(({ name, state, zones, nodes, version, apiServer, message, taints, unaccounted }) => {
+      const unsearched = state === "Ready" && unaccounted === null ? ["its objects could not be listed"] : [];
+      const detail = message || [...taints, ...unsearched].join(",");
       return [name, state, zones.join(","), `${nodes.ready}/${nodes.all}`, version, apiServer, detail];
     }),
   );
-  if (placements.length === 0) return memberTable;
+}
+
+function placementTable(placements: readonly Placement[]): string {
+  if (placements.length === 0) return "";
   // What needs attention comes first, then the workloads.
   const rank = ({ detail, replicas }: Placement) => detail !== "" ? 0 : replicas !== null ? 1 : 2;
-  const shown = placements.toSorted((a, b) => rank(a) - rank(b)).slice(0, shownPlacementsMax);
-  const placementTable = table(
+  const shown = placements.toSorted((a, b) => rank(a) - rank(b)).slice(0, shownRowsMax);
+  const text = table(
     ["NAMESPACE", "OBJECT", "MEMBERS", "DETAIL"],
     shown.map(({ namespace, kind, name, members, detail }) => [
       namespace,
@@ -150,6 +211,23 @@ export function statusText({ members, placements }: Pick<FederationStatus, "memb
       detail,
     ]),
   );
-  const hidden = placements.length - shown.length;
-  return `${memberTable}\n\n${placementTable}${hidden > 0 ? `\nand ${hidden} more, which -o json shows` : ""}`;
+  return text + more(placements.length - shown.length);
+}
+
+function unaccountedTable(members: readonly MemberRow[]): string {
+  const rows = members.flatMap((member) =>
+    (member.unaccounted ?? []).map(({ namespace = "", kind, name, keptFor }) => [
+      member.name,
+      namespace,
+      `${kind.toLowerCase()}/${name}`,
+      keptFor === undefined ? "" : `not deleted, because of ${keptFor}`,
+    ])
+  );
+  if (rows.length === 0) return "";
+  return "Nothing on the hub accounts for these objects. Delete them in the member, or remove their label karmada.io/managed:\n" +
+    table(["MEMBER", "NAMESPACE", "OBJECT", "DETAIL"], rows.slice(0, shownRowsMax)) + more(rows.length - shownRowsMax);
+}
+
+function more(hidden: number): string {
+  return hidden > 0 ? `\nand ${hidden} more, which -o json shows` : "";
 }

@@ -1,4 +1,7 @@
-/** The ServiceAccount in a member as which the hub acts, so that the hub stores no user's own credentials. */
+/**
+ * The ServiceAccount in a member as which the hub acts, so that the hub stores no user's own credentials. A token is replaced
+ * by replacing its ServiceAccount, because nothing else revokes a token that is bound to no Secret.
+ */
 import type { ClusterRole, ClusterRoleBinding, Namespace, Secret, ServiceAccount } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import {
@@ -23,6 +26,8 @@ const tokenControllerMs = 3_000;
 const requestedTokenSeconds = 10 * 365 * 24 * 3_600;
 
 export interface AccountToken {
+  /** The name of the ServiceAccount. */
+  readonly holder: string;
   readonly token: string;
   /** RFC 3339; absent: it is valid for as long as the account exists. */
   readonly expiresAt?: string;
@@ -33,34 +38,65 @@ export function accountName({ clusterId }: Pick<ClusterSpec, "clusterId">, membe
   return `karmada-${member}-${clusterId.slice(0, 8)}`;
 }
 
-/** Creates what is missing of the account, its ClusterRole and their binding. The role owns the others. */
-export async function createAccount(member: RestClient, name: string, platform: Platform): Promise<AccountToken> {
+/**
+ * Creates what is missing of the account, its ClusterRole and their binding. The role owns the others.
+ * @param renews whether an existing ServiceAccount gets a successor. Both work until {@linkcode revokeOtherTokens}.
+ */
+export async function createAccount(
+  member: RestClient,
+  { name, renews }: { readonly name: string; readonly renews: boolean },
+  platform: Platform,
+): Promise<AccountToken> {
   const role = await getOrCreate<ClusterRole>(member, clusterRoles, {
     metadata: { name },
     rules: [{ apiGroups: ["*"], resources: ["*"], verbs: ["*"] }, { nonResourceURLs: ["*"], verbs: ["get"] }],
   });
   const ownerReferences = [{ apiVersion: `${rbac}/v1`, kind: "ClusterRole", name, uid: role.metadata?.uid ?? "" }];
-  const metadata = { name, namespace, ownerReferences };
-  await getOrCreate<Namespace>(member, namespaces, { metadata: { name: namespace } });
-  await getOrCreate<ServiceAccount>(member, serviceAccounts, { metadata });
-  await getOrCreate<ClusterRoleBinding>(member, clusterRoleBindings, {
+  const binding = await getOrCreate<ClusterRoleBinding>(member, clusterRoleBindings, {
     metadata: { name, ownerReferences },
     roleRef: { apiGroup: rbac, kind: "ClusterRole", name },
-    subjects: [{ kind: "ServiceAccount", name, namespace }],
   });
+  const holders = holdersOf(binding);
+  const latest = holders.at(-1);
+  const holder = latest !== undefined && !renews ? latest : `${name}-${platform.random.int(2 ** 30).toString(36)}`;
+  // The binding lists the ServiceAccount before it exists, so that a command that is killed leaves none that the next cannot find.
+  if (holder !== latest) await bind(member, name, [...holders, holder]);
+  const metadata = { name: holder, namespace, ownerReferences };
+  await getOrCreate<Namespace>(member, namespaces, { metadata: { name: namespace } });
+  await getOrCreate<ServiceAccount>(member, serviceAccounts, { metadata });
   await getOrCreate<Secret>(member, secrets, {
-    metadata: { ...metadata, annotations: { "kubernetes.io/service-account.name": name } },
+    metadata: { ...metadata, annotations: { "kubernetes.io/service-account.name": holder } },
     type: "kubernetes.io/service-account-token",
   });
   const encoded = await poll(
     platform,
     { timeoutMs: stretched(tokenControllerMs), intervalMs: 25 },
-    async () => (await member.get<Secret>(secrets, name, namespace)).data?.["token"],
+    async () => (await member.get<Secret>(secrets, holder, namespace)).data?.["token"],
   );
-  return encoded ? { token: atob(encoded) } : await requestToken(member, name);
+  return { holder, ...encoded ? { token: atob(encoded) } : await requestToken(member, holder) };
 }
 
-async function requestToken(member: RestClient, name: string): Promise<AccountToken> {
+/** Deletes the account's other ServiceAccounts. `member` must not act as one of them. */
+export async function revokeOtherTokens(member: RestClient, name: string, holder: string): Promise<void> {
+  const others = holdersOf(await member.get(clusterRoleBindings, name)).filter((each) => each !== holder);
+  for (const other of others) {
+    for (const info of [serviceAccounts, secrets]) await member.delete(info, other, namespace).catch(nullIfNotFound);
+  }
+  if (others.length > 0) await bind(member, name, [holder]);
+}
+
+function holdersOf({ subjects = [] }: ClusterRoleBinding): string[] {
+  return subjects.filter((each) => each.kind === "ServiceAccount" && each.namespace === namespace).map(({ name }) =>
+    name
+  );
+}
+
+async function bind(member: RestClient, name: string, holders: readonly string[]): Promise<void> {
+  const subjects = holders.map((holder) => ({ kind: "ServiceAccount", name: holder, namespace }));
+  await member.patch(clusterRoleBindings, { name }, "merge", { subjects });
+}
+
+async function requestToken(member: RestClient, name: string): Promise<Omit<AccountToken, "holder">> {
   const { status } = await member.createSubresource<{ status: { token: string; expirationTimestamp: string } }>(
     serviceAccounts,
     { name, namespace, subresource: "token" },

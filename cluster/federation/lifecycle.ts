@@ -16,8 +16,9 @@ import type { ClusterSpec } from "../model/spec.ts";
 import { ownProgram } from "../program.ts";
 import { checkName, isClusterName, readSpec } from "../spec_file.ts";
 import { hubControllers } from "../model/hub.ts";
+import { removeJoinedAccounts } from "./departure.ts";
 import { changeOwnMembers, lockFederation, ownMembersOf } from "./hub_state.ts";
-import { registerOwnMember, removeJoinedAccounts, requireFreeNames, waitForMembers } from "./membership.ts";
+import { registerOwnMember, requireFreeNames, waitForMembers } from "./membership.ts";
 import { belongsTo, clusterNameOf, lastSpecOf, maxOwnMembers, memberNames, zoneOf } from "./names.ts";
 
 const defaultMembers = 3;

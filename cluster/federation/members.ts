@@ -58,6 +58,11 @@ export function failureOf(subject: string): (cause: unknown) => never {
   };
 }
 
+/** Whether a server has refused the credentials, or their rights. */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof ApiError && (error.code === 401 || error.code === 403);
+}
+
 export function nameOf({ metadata }: Cluster): string {
   return metadata?.name ?? "";
 }

@@ -1,27 +1,25 @@
-/** Registers members in the hub, and removes them. */
-import type { Namespace, Secret } from "../../api/gen/types.ts";
+/** Registers members in the hub. */
+import type { Secret } from "../../api/gen/types.ts";
 import { namespaces, secrets } from "../../api/resources.ts";
-import { errorMessage } from "../../base/errors.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { nullIfNotFound, type RestClient, type TransportOptions } from "../../client/mod.ts";
-import { type Cluster, clusters, credentialsNamespace, memberObjects, removeImports } from "../../federation/mod.ts";
-import { poll, raceTimeout } from "../../platform/async/mod.ts";
+import { type Cluster, clusterIdOf, clusters, credentialsNamespace, memberObjects } from "../../federation/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { adminTls } from "../api_access.ts";
 import { stretched } from "../deadlines.ts";
 import { failedError, notReadyError } from "../errors.ts";
-import { stopCluster } from "../lifecycle/bring_up.ts";
 import { balancerUrl } from "../model/addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { requireSpec } from "../spec_file.ts";
-import { accountName, createAccount, removeAccount } from "./account.ts";
-import { changeOwnMembers, lockFederation, ownMembersOf } from "./hub_state.ts";
+import { accountName, createAccount, removeAccount, revokeOtherTokens } from "./account.ts";
+import { lockFederation, ownMembersOf } from "./hub_state.ts";
 import {
   connect,
   failureOf,
+  isRefusal,
   listMembers,
   nameOf,
-  readCredentials,
   readyCondition,
   requireMember,
   withHub,
@@ -29,8 +27,7 @@ import {
 import { clusterNameOf, federationCommand, memberSpecOf, requireHub, zoneOf } from "./names.ts";
 
 const pollMs = 50;
-/** A member that takes longer keeps the hub's account. */
-const accountRemovalMs = 5_000;
+const newTokenMs = 5_000;
 
 export interface MemberRequest {
   readonly name: string;
@@ -42,7 +39,7 @@ export interface MemberRequest {
   readonly labels?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Joining a member again under its name renews its address and credentials. @returns when its token expires, if it does */
+/** Joining a member again under its name renews its address and replaces its token. @returns when its token expires, if it does */
 export async function joinMember(
   { name: hubName }: Pick<ClusterSpec, "name">,
   request: MemberRequest,
@@ -79,7 +76,7 @@ function register(
   const memberFailure = failureOf(`The cluster at ${apiEndpoint}`);
   return withHub(hub, platform, async (client) => {
     using member = connect(access, platform);
-    const id = await clusterIdOf(member.client).catch(memberFailure);
+    const id = await serverIdOf(member.client).catch(memberFailure);
     if (!id) throw failedError(`The server at ${apiEndpoint} is not a Kubernetes API`);
     if (id === await clusterIdOf(client)) throw failedError(`The cluster at ${apiEndpoint} is the hub itself`);
     await waitForKinds(hub, client, waitMs, platform);
@@ -88,7 +85,9 @@ function register(
     const twin = members.find((each) => each.spec.id === id && each !== existing);
     if (twin !== undefined) throw failedError(`The cluster at ${apiEndpoint} is the member "${nameOf(twin)}" already`);
     if (existing?.metadata?.deletionTimestamp) {
-      throw notReadyError(`The member "${name}" is leaving`, { hint: "repeat the command when it has gone" });
+      throw notReadyError(`The member "${name}" is leaving`, {
+        hint: `first: ${federationCommand(hub.name, `leave ${name}`)}`,
+      });
     }
     const isTaken = existing === undefined ? ownMembersOf(hub).includes(name) : existing.spec.id !== id;
     if (isTaken && !isOwn) {
@@ -97,27 +96,51 @@ function register(
       });
     }
     const account = accountName(hub, name);
-    try {
-      const { token, expiresAt } = await createAccount(member.client, account, platform).catch(memberFailure);
+    async function enrol() {
+      const { holder, token, expiresAt } = await createAccount(
+        member.client,
+        { name: account, renews: !isOwn },
+        platform,
+      )
+        .catch(memberFailure);
       // What an administrator has changed of a member that `up` made stays.
       const { zones, region, provider, labels }: Partial<MemberRequest> = isOwn && existing ? {} : request;
       const place = omitUndefined({ zones: zones && [...zones], region, provider, labels });
       const { skipVerify, proxyUrl } = access.overrides ?? {};
       const tls = omitUndefined({ ca: access.tls?.ca });
       const credentials = { endpoints: [apiEndpoint], tls, token, overrides: omitUndefined({ skipVerify, proxyUrl }) };
-      await store(client, memberObjects({ name, id, credentials, ...place }), existing !== undefined);
-      return expiresAt;
-    } catch (error) {
+      await store(
+        client,
+        memberObjects({ name, credentials, ...omitUndefined({ id }), ...place }),
+        existing !== undefined,
+      );
+      return { holder, credentials, expiresAt };
+    }
+    const { holder, credentials, expiresAt } = await enrol().catch(async (error) => {
       if (existing === undefined) await removeAccount(member.client, account).catch(() => {});
       throw error;
-    }
+    });
+    await revoke(credentials, { account, holder }, platform).catch(memberFailure);
+    return expiresAt;
   });
 }
 
-/** As Karmada tells clusters apart. */
-async function clusterIdOf(client: RestClient): Promise<string | undefined> {
+/** Acts as the new holder, since the kubeconfig of the command may have the token that is revoked. */
+async function revoke(
+  credentials: TransportOptions,
+  { account, holder }: { readonly account: string; readonly holder: string },
+  platform: Platform,
+): Promise<void> {
+  using member = connect(credentials, platform);
+  const attempt = () => revokeOtherTokens(member.client, account, holder);
+  // An apiserver may not know the new ServiceAccount or its binding yet.
+  const isRevoked = () => attempt().then(() => true, (error) => isRefusal(error) ? false : Promise.reject(error));
+  if (!await poll(platform, { timeoutMs: stretched(newTokenMs), intervalMs: pollMs }, isRevoked)) await attempt();
+}
+
+async function serverIdOf(client: RestClient): Promise<string | undefined> {
   try {
-    return (await client.get<Namespace>(namespaces, "kube-system").catch(nullIfNotFound))?.metadata?.uid;
+    return await clusterIdOf(client);
   } catch (error) {
     // The response was not JSON.
     if (error instanceof SyntaxError) return undefined;
@@ -204,81 +227,4 @@ function whyNotReady(member: Cluster): string | null {
   const condition = readyCondition(member);
   if (condition?.status !== "True") return condition?.message ?? "the hub has not probed it";
   return member.status?.nodeSummary === undefined ? "the hub has not listed its nodes" : null;
-}
-
-/** Objects in the member stay, and so does a cluster that `up` made. @returns a sentence if the hub's account stays too */
-export async function leaveMember(
-  { name: hubName }: Pick<ClusterSpec, "name">,
-  name: string,
-  waitMs: number,
-  platform: Platform,
-): Promise<string | null> {
-  using _lock = await lockFederation(hubName, waitMs);
-  // The command that had the lock may have added members, or deleted the hub.
-  const hub = await requireHub(hubName);
-  return await withHub(hub, platform, async (client) => {
-    const members = await listMembers(client);
-    if (ownMembersOf(hub).includes(name)) {
-      await changeOwnMembers(hub.name, (own) => own.filter((each) => each !== name));
-      if (!members.some((each) => nameOf(each) === name)) return null;
-    }
-    const removeItsAccount = await accountRemoval(hub, client, requireMember(members, name), platform);
-    await client.delete(clusters, name).catch(nullIfNotFound);
-    const isGone = async () => await client.get(clusters, name).catch(nullIfNotFound) === null;
-    if (!await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, isGone)) {
-      throw notReadyError(`The member "${name}" had not left after ${Math.round(waitMs / 1000)} s`, {
-        hint: `repeat the command; deno task cluster logs --name ${hub.name} shows what the hub waits for`,
-      });
-    }
-    return await removeItsAccount();
-  });
-}
-
-/** Before a hub is deleted. @param deleted the clusters that go with it, of which one may have left and been joined again */
-export async function removeJoinedAccounts(
-  hub: ClusterSpec,
-  deleted: readonly ClusterSpec[],
-  onNote: (line: string) => void,
-  platform: Platform,
-): Promise<void> {
-  const removals = await withHub(hub, platform, async (client) => {
-    const joined = (await listMembers(client)).filter((each) =>
-      !ownMembersOf(hub).includes(nameOf(each)) && !deleted.map(balancerUrl).includes(each.spec.apiEndpoint)
-    );
-    return await Promise.all(joined.map(async (member) => {
-      return { name: nameOf(member), remove: await accountRemoval(hub, client, member, platform) };
-    }));
-  }).catch((error) => {
-    onNote(`${errorMessage(error)}, so any cluster that was joined keeps the ClusterRole ${accountName(hub, "NAME")}`);
-    return [];
-  });
-  if (removals.length === 0) return;
-  // A running hub would create the imported Services again.
-  await stopCluster(hub.name, 0, platform);
-  await Promise.all(
-    removals.map(async ({ name, remove }) =>
-      onNote(await remove() ?? `${name} was joined: it stays, with its objects`)
-    ),
-  );
-}
-
-/** Reads the credentials now, since they go with the Cluster. The result returns a sentence when it fails. */
-async function accountRemoval(
-  hub: ClusterSpec,
-  client: RestClient,
-  member: Cluster,
-  platform: Platform,
-): Promise<() => Promise<string | null>> {
-  const account = accountName(hub, nameOf(member));
-  const stays = `The hub's account could not be removed from ${nameOf(member)}; ` +
-    `there, run: kubectl delete clusterrole ${account}`;
-  const credentials = await readCredentials(client, member).catch(() => null);
-  return async () => {
-    if (credentials === null) return stays;
-    using connection = connect(credentials, platform);
-    // Imported Services would lead nowhere now. One that cannot be deleted must not keep the account alive.
-    const removal = removeImports(connection.client).catch(() => {})
-      .then(() => removeAccount(connection.client, account)).then(() => null, () => stays);
-    return await raceTimeout(platform.timers, stretched(accountRemovalMs), removal, () => stays);
-  };
 }

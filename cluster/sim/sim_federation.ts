@@ -1,10 +1,10 @@
 import { loadParser } from "../../api/cel/parse.ts";
 import { loadPatterns } from "../../api/cel/patterns.ts";
 import { hasCondition } from "../../api/conditions.ts";
-import { secrets } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { type Cluster, clusters, memberObjects } from "../../federation/mod.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
+import { watermarkPath } from "../components/store_data.ts";
 import { hubControllers } from "../model/hub.ts";
 import { apiServerUrls } from "../model/topology.ts";
 import { Driver } from "./driver.ts";
@@ -17,6 +17,8 @@ export interface SimFederationOptions extends Pick<SimOptions, "seed" | "onLog" 
   readonly members?: number;
   /** By cluster, "hub" among them. Default 1. */
   readonly controlPlanes?: Readonly<Record<string, number>>;
+  /** Members without nodes and with hardly a controller. They store objects but run nothing, and cost little. */
+  readonly isNodeless?: boolean;
 }
 
 /** A hub and its members in one world. A machine's name begins with its cluster's: `member1/store-0`. */
@@ -27,11 +29,15 @@ export interface SimFederation extends AsyncDisposable {
   cutOff(members: readonly string[]): void;
   /** Delays what passes between the hub and a member, each way. */
   slowDown(member: string, delayMs: number): void;
+  /** Copies the store of a cluster with one control plane. The result puts it back, while the cluster is powered off. */
+  backUp(cluster: string): () => void;
+  /** Creates a member's Cluster and Secret, as `federation join` does. */
+  register(member: string): Promise<void>;
 }
 
 /** Resolves when every member is Ready in the hub. */
 export async function startSimFederation(options: SimFederationOptions): Promise<SimFederation> {
-  const { seed, onLog, logLevel = "info", members: count = 3, controlPlanes = {} } = options;
+  const { seed, onLog, logLevel = "info", members: count = 3, controlPlanes = {}, isNodeless = false } = options;
   // The hub's CRDs need them, and loading takes real time.
   await Promise.all([loadParser(), loadPatterns()]);
   const world = createWorld({ seed, ...(onLog === undefined ? {} : { logSink: onLog, logLevel }) });
@@ -47,23 +53,28 @@ export async function startSimFederation(options: SimFederationOptions): Promise
     });
     return { name, fleet, cluster: new Simulation(world, driver, fleet) };
   }
-  const { cluster: hub } = create("hub", 0, {
+  const first = create("hub", 0, {
     workers: 0,
     controllers: hubControllers,
     federation: { role: "hub", members: [] },
   });
-  const members = Array.from({ length: count }, (_, i) => create(`member${i + 1}`, i + 1, { workers: 1 }));
+  const hub = first.cluster;
+  const shape = isNodeless ? { workers: 0, controllers: ["namespace", "pvc-protection"] } : { workers: 1 };
+  const members = Array.from({ length: count }, (_, i) => create(`member${i + 1}`, i + 1, shape));
   const all = [hub, ...members.map(({ cluster }) => cluster)];
   await Promise.all(all.map((cluster) => cluster.start()));
 
-  for (const [i, { name, fleet: { first } }] of members.entries()) {
-    const credentials = { endpoints: apiServerUrls(first.spec), tls: first.identity("admin") };
-    const { cluster, secret } = memberObjects({ name, zones: [`zone${i + 1}`], credentials });
+  async function register(name: string): Promise<void> {
+    const index = members.findIndex((each) => each.name === name);
+    const machine = must(members[index], `${name} is a member`).fleet.first;
+    const credentials = { endpoints: apiServerUrls(machine.spec), tls: machine.identity("admin") };
+    const { cluster, secret } = memberObjects({ name, zones: [`zone${index + 1}`], credentials });
     // With several control planes, the hub is ready before its leader has installed the CRDs.
     await hub.until(async () => Boolean(await hub.client.list(clusters)));
-    await hub.client.create(secrets, secret);
+    await hub.apply(secret);
     await hub.client.create(clusters, cluster);
   }
+  for (const { name } of members) await register(name);
   await hub.until(async () =>
     (await hub.client.list<Cluster>(clusters)).items.every((each) =>
       hasCondition(each, "Ready") && each.status?.nodeSummary
@@ -85,6 +96,15 @@ export async function startSimFederation(options: SimFederationOptions): Promise
         }
       }
     },
+    backUp(cluster) {
+      const { disk } = world.host(`${cluster}/store-0`);
+      // The watermark would make the store refuse its old log.
+      const { spec } = must([first, ...members].find(({ name }) => name === cluster), `${cluster} exists`).fleet.first;
+      const directories = ["data/store-0", watermarkPath(".", spec, "store-0").replace(/\/[^/]*$/, "")];
+      const copies = directories.map((directory) => [directory, disk.copyFiles(directory)] as const);
+      return () => copies.forEach(([directory, files]) => disk.replaceFiles(directory, files));
+    },
+    register,
     async [Symbol.asyncDispose]() {
       for (const cluster of all) await cluster[Symbol.asyncDispose]();
     },

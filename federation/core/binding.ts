@@ -6,6 +6,8 @@ import { omitUndefined } from "../../base/objects.ts";
 import { maxRequiredBy } from "../limits.ts";
 import type {
   BindingSpec,
+  DefinitionReference,
+  Kind,
   MemberStatus,
   PropagationPolicy,
   PropagationSettings,
@@ -13,18 +15,23 @@ import type {
   Template,
   Work,
 } from "../types.ts";
-import { dependenciesOf } from "./kinds.ts";
+import { dependenciesOf, dependencyKinds } from "./kinds.ts";
 import {
+  bindingFinalizer,
   clusterPolicyAnnotation,
+  definitionKind,
   dependenciesAnnotation,
+  dependencyAnnotation,
+  isContainer,
   kindKey,
-  memberOfNamespace,
+  namespaceKind,
   policyAnnotation,
   referenceOf,
   splitTemplateKey,
   templateKey,
 } from "./names.ts";
 import type { Decision } from "./place.ts";
+import { destinationsOf, memberOf } from "./render.ts";
 import { claimOf } from "./select.ts";
 import { holdersOf } from "./situation.ts";
 
@@ -36,7 +43,45 @@ export function templateKeyOf({ metadata, spec }: Readonly<ResourceBinding>): st
 /** The template keys of what the binding's workload takes along. */
 export function dependencyKeysOf({ metadata }: Readonly<ResourceBinding>): string[] {
   return texts(tryParseJson(metadata?.annotations?.[dependenciesAnnotation] ?? "[]"))
-    .filter((key) => splitTemplateKey(key).namespace === metadata?.namespace);
+    .filter((key) => {
+      const { kind, namespace } = splitTemplateKey(key);
+      return namespace === metadata?.namespace && dependencyKinds.includes(kind);
+    });
+}
+
+/** The template keys of the namespace and the CRD whose deletion would delete the template. */
+export function containerKeys(key: string, definition: DefinitionReference | undefined): string[] {
+  const { namespace } = splitTemplateKey(key);
+  return [
+    ...namespace === "" ? [] : [`${namespaceKind}//${namespace}`],
+    ...definition === undefined ? [] : [`${definitionKind}//${definition.name}`],
+  ];
+}
+
+/** The key of the policy that last placed the template, which may be gone. */
+export function claimKeyOf({ metadata }: Readonly<ResourceBinding>): string | undefined {
+  const name = metadata?.annotations?.[policyAnnotation];
+  return name === undefined ? metadata?.annotations?.[clusterPolicyAnnotation] : `${metadata?.namespace}/${name}`;
+}
+
+/** False once the garbage collector has orphaned the binding. */
+export function isOwned({ metadata, spec }: Readonly<ResourceBinding>): boolean {
+  return metadata?.ownerReferences?.some(({ uid }) => uid === spec.resource.uid) === true;
+}
+
+/** Whether the binding would have been orphaned if its template had been. */
+export function isWitness(binding: Readonly<ResourceBinding>): boolean {
+  return isOwned(binding) && binding.metadata?.finalizers?.includes(bindingFinalizer) === true;
+}
+
+export function isDependency({ metadata }: Readonly<Work>): boolean {
+  return metadata?.annotations?.[dependencyAnnotation] !== undefined;
+}
+
+/** A Work says whether it stands for a dependency, so that a lost binding can be computed again. */
+export function workAnnotations(existing: Readonly<Work> | undefined, isRequiredOnly: boolean): Record<string, string> {
+  const { [dependencyAnnotation]: _, ...others } = existing?.metadata?.annotations ?? {};
+  return isRequiredOnly ? { ...others, [dependencyAnnotation]: "true" } : others;
 }
 
 export function settingsOf(spec: Readonly<PropagationSettings>): PropagationSettings {
@@ -51,40 +96,59 @@ export function settingsOf(spec: Readonly<PropagationSettings>): PropagationSett
   });
 }
 
-/** What the Works say of a binding that somebody deleted, so that its replacement moves nothing. */
-export function reconstruct(
+/**
+ * Completes a binding that somebody has deleted or edited from its Works, so that no member loses the object for that.
+ * @param works those of the template that are not being removed
+ * @param settings of its policy, if it has one.
+ */
+export function recall(
+  existing: Readonly<BindingSpec> | undefined,
   works: readonly Readonly<Work>[],
-  settings: PropagationSettings,
+  settings: PropagationSettings | undefined,
 ): Omit<BindingSpec, "resource"> {
-  const held = works.filter(({ spec }) => spec.removing !== true)
-    .map(({ metadata, spec }) =>
-      omitUndefined({ name: memberOfNamespace(metadata?.namespace) ?? "", replicas: spec.replicas })
-    );
-  return held.length === 0 ? {} : omitUndefined({
-    placement: settings.placement,
-    clusters: held.filter(({ replicas }) => replicas !== 0),
-    retainedClusters: held.filter(({ replicas }) => replicas === 0).map(({ name }) => name),
-  });
+  const known = existing === undefined ? [] : destinationsOf(existing);
+  const missing = works.filter((work) => !known.includes(memberOf(work)));
+  const required = missing.filter(isDependency).map((work) => ({ name: memberOf(work) }));
+  const held = missing.filter((work) => !isDependency(work))
+    .map((work) => omitUndefined({ name: memberOf(work), replicas: work.spec.replicas }));
+  const { clusters = [], retainedClusters = [], requiredBy = [] } = existing ?? {};
+  const preserves = existing === undefined && works.some(({ spec }) => spec.preserveResourcesOnDeletion);
+  return {
+    ...existing,
+    ...(preserves && { preserveResourcesOnDeletion: true }),
+    ...(required.length > 0 && { requiredBy: [...requiredBy, { name: "", clusters: required }] }),
+    ...(existing === undefined && held.length > 0 && omitUndefined({ placement: settings?.placement })),
+    ...(held.length > 0 && {
+      clusters: [...clusters, ...held.filter(({ replicas }) => replicas !== 0)],
+      retainedClusters: [...retainedClusters, ...held.filter(({ replicas }) => replicas === 0).map(({ name }) => name)],
+    }),
+  };
 }
 
 export interface BindingInput {
+  readonly kind: Kind;
   readonly template: Readonly<Template>;
   readonly existing: Readonly<ResourceBinding> | undefined;
+  /** The result of {@linkcode recall}. */
+  readonly previous: Omit<BindingSpec, "resource">;
   /** The policy that selects the template, with its decision. */
   readonly claim: { readonly policy: Readonly<PropagationPolicy>; readonly decision: Decision } | undefined;
   /** The bindings of the workloads that take the template along. */
   readonly dependents: readonly Readonly<ResourceBinding>[];
+  /** A namespace or a CRD needs a binding while its contents have one, as the witness of its deletion. */
+  readonly hasContents: boolean;
+}
+
+export interface WantedBinding {
+  readonly annotations: Record<string, string>;
+  readonly spec: BindingSpec;
 }
 
 /** Undefined if the template is to have none. One whose policy is gone stays as it is, as in Karmada. */
-export function bindingOf(
-  { template, existing, claim, dependents }: BindingInput,
-): Required<Pick<ResourceBinding, "metadata" | "spec">> | undefined {
-  const reference = referenceOf(template);
-  const { apiVersion, kind, name } = reference;
-  const uid = template.metadata?.uid ?? "";
-  const requiredBy = requirementsOf(template, dependents, existing);
-  const { requiredBy: _requiredBy, ...old }: Partial<BindingSpec> = existing?.spec ?? {};
+export function bindingOf(input: BindingInput): WantedBinding | undefined {
+  const { kind: { definition }, template, existing, claim, dependents, hasContents } = input;
+  const requiredBy = requirementsOf(input);
+  const { requiredBy: _requiredBy, ...old } = input.previous;
   let annotations = existing?.metadata?.annotations ?? {};
   let own: Partial<BindingSpec>;
   if (claim !== undefined) {
@@ -100,15 +164,22 @@ export function bindingOf(
   } else if (holdersOf(old).length > 0) {
     own = old;
   } else if (requiredBy.length === 0) {
-    return undefined;
+    if (!hasContents) return undefined;
+    own = {};
   } else {
     own = dependents.length === 0 ? settingsOf(old) : inherited(dependents);
   }
-  const ownerReferences = [{ apiVersion, kind, name, uid, controller: true }];
+  const resource = { ...referenceOf(template), uid: template.metadata?.uid ?? "" };
   return {
-    metadata: { ...existing?.metadata, annotations, ownerReferences },
-    spec: { ...own, resource: { ...reference, uid }, ...(requiredBy.length > 0 && { requiredBy }) },
+    annotations,
+    spec: { ...own, resource, ...(definition && { definition }), ...(requiredBy.length > 0 && { requiredBy }) },
   };
+}
+
+/** Whether the binding exists only for the contents of a namespace or a CRD. */
+export function placesNothing(binding: Readonly<ResourceBinding>): boolean {
+  return isContainer(binding.spec.resource) && claimKeyOf(binding) === undefined &&
+    binding.spec.placement === undefined && destinationsOf(binding.spec).length === 0;
 }
 
 function inherited(dependents: readonly Readonly<ResourceBinding>[]): PropagationSettings {
@@ -119,15 +190,11 @@ function inherited(dependents: readonly Readonly<ResourceBinding>[]): Propagatio
 }
 
 /** A claim outlives the workloads that brought it, as it does in one cluster: only deleting the claim itself deletes its data. */
-function requirementsOf(
-  template: Readonly<Template>,
-  dependents: readonly Readonly<ResourceBinding>[],
-  existing: Readonly<ResourceBinding> | undefined,
-): NonNullable<BindingSpec["requiredBy"]> {
+function requirementsOf({ template, dependents, previous }: BindingInput): NonNullable<BindingSpec["requiredBy"]> {
   const current = dependents.map(({ metadata: { namespace = "", name = "" } = {}, spec }) => (
     { namespace, name, clusters: holdersOf(spec).sort().map((member) => ({ name: member })) }
   )).sort((a, b) => a.name < b.name ? -1 : 1);
-  const former = kindKey(template) === "/PersistentVolumeClaim" ? existing?.spec.requiredBy ?? [] : [];
+  const former = kindKey(template) === "/PersistentVolumeClaim" ? previous.requiredBy ?? [] : [];
   const covered = new Set<string>();
   return [...current, ...former].filter(({ clusters }, index) => {
     const before = covered.size;

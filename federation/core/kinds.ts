@@ -49,6 +49,7 @@ export function customKind(definition: Readonly<CustomResourceDefinition>): Kind
   return {
     info,
     isCustom: true,
+    definition: { name: definition.metadata?.name ?? "", uid: definition.metadata?.uid ?? "" },
     ...(scale && { scale: { spec: path(scale.specReplicasPath), status: path(scale.statusReplicasPath) } }),
   };
 }
@@ -85,6 +86,9 @@ export const dependencyKinds: readonly string[] = [
   "/PersistentVolumeClaim",
   "/ServiceAccount",
 ];
+
+/** The kinds for which {@linkcode dependenciesOf} finds anything. */
+export const referringKinds: readonly string[] = [...Object.keys(podSpecPaths), "networking.k8s.io/Ingress"];
 
 /** The template keys of what the object needs in its own namespace. */
 export function dependenciesOf(object: Readonly<Template>): string[] {

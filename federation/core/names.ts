@@ -6,8 +6,8 @@ import { utf8 } from "../../base/bytes.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import type { Template, TemplateReference } from "../types.ts";
 
-/** Holds the members' credentials. */
-export const credentialsNamespace = "karmada-cluster";
+export { credentialsNamespace, dependenciesAnnotation } from "../../api/federation.ts";
+
 /** The name of the field manager in members, and the source of Events. */
 export const managerName = "sauropod-federation";
 
@@ -17,11 +17,19 @@ export const skipNamespaceLabel = "namespace.karmada.io/skip-auto-propagation";
 /** On an object in a member: it belongs to the template with this uid. */
 export const templateUidAnnotation = "resourcetemplate.karmada.io/uid";
 export const conflictAnnotation = "work.karmada.io/conflict-resolution";
-export const dependenciesAnnotation = "resourcebinding.karmada.io/dependencies";
 export const policyAnnotation = "propagationpolicy.karmada.io/name";
 export const clusterPolicyAnnotation = "clusterpropagationpolicy.karmada.io/name";
-/** On a namespace in a member: it holds objects that were preserved, so it is never deleted. */
-export const preservedAnnotation = "sauropod.dev/holds-preserved-objects";
+/** On everything that a hub writes in a member: the uid of the hub's `kube-system`. */
+export const hubLabel = "sauropod.dev/hub";
+export const managedByLabel = "app.kubernetes.io/managed-by";
+/** The value of the `managed-by` labels of imported Services and their EndpointSlices. */
+export const importManager = "federation.sauropod.dev";
+/** On an object in a member: it was not deleted, because the object named here is in it or needs it. */
+export const keptAnnotation = "sauropod.dev/kept-for";
+/** Holds a binding until the hub has acted on the deletion of its template. It never waits for a member. */
+export const bindingFinalizer = "sauropod.dev/federation";
+/** On a Work: the member has the object only because workloads need it. */
+export const dependencyAnnotation = "sauropod.dev/dependency";
 /** On a ReplicaSet of the hub that only sums up those of the members. */
 export const summaryLabel = "sauropod.dev/summary-of-members";
 
@@ -47,6 +55,14 @@ export function memberOfNamespace(namespace = ""): string | undefined {
 /** `GROUP/KIND`. Versions of a kind are views of the same objects, so they share a key. */
 export function kindKey({ apiVersion = "", kind = "" }: { apiVersion?: string; kind?: string }): string {
   return `${apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/")))}/${kind}`;
+}
+
+export const namespaceKind = "/Namespace";
+export const definitionKind = "apiextensions.k8s.io/CustomResourceDefinition";
+
+/** Whether deleting the object deletes others that do not name it as their owner. */
+export function isContainer(object: Parameters<typeof kindKey>[0]): boolean {
+  return [namespaceKind, definitionKind].includes(kindKey(object));
 }
 
 /** `GROUP/KIND/NAMESPACE/NAME` */

@@ -5,7 +5,7 @@ import type { BindingSpec, Cluster, Kind, OverridePolicy, Template, Work } from 
 import { isDivided } from "./choose.ts";
 import { apportion } from "./divide.ts";
 import { replicasOf, setPath } from "./kinds.ts";
-import { conflictAnnotation, kindKey, managedLabel, templateUidAnnotation } from "./names.ts";
+import { conflictAnnotation, kindKey, managedLabel, memberOfNamespace, templateUidAnnotation } from "./names.ts";
 import { override } from "./override.ts";
 import { prune } from "./prune.ts";
 import { effectiveReplicas, holdersOf } from "./situation.ts";
@@ -27,9 +27,18 @@ export function manifestOf({ spec }: Readonly<Work>): Readonly<Template> {
   return spec.workload.manifests[0] ?? {};
 }
 
+export function memberOf({ metadata }: Readonly<Work>): string {
+  return memberOfNamespace(metadata?.namespace) ?? "";
+}
+
 /** The uid of the template that an object in a member, or a Work's manifest, was made from. */
 export function originOf({ metadata }: Readonly<Template>): string | undefined {
   return metadata?.annotations?.[templateUidAnnotation];
+}
+
+/** The name that a CRD for the Work's kind would have. */
+export function definitionNameOf(work: Readonly<Work>): string {
+  return `${work.spec.resource}.${kindKey(manifestOf(work)).split("/")[0]}`;
 }
 
 /** @param existing the member's Work, if it has one @throws OverrideError */

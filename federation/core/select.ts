@@ -1,4 +1,5 @@
 /** Which objects may be propagated, and which policies apply to one. */
+import { limitedPreemptionAnnotation } from "../../api/federation.ts";
 import { dig, text } from "../../api/json_value.ts";
 import { lenientSelector, matchesSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -12,7 +13,14 @@ import type {
   ResourceSelector,
   Template,
 } from "../types.ts";
-import { clusterPolicyAnnotation, kindKey, policyAnnotation, skipNamespaceLabel, summaryLabel } from "./names.ts";
+import {
+  clusterPolicyAnnotation,
+  importManager,
+  kindKey,
+  policyAnnotation,
+  skipNamespaceLabel,
+  summaryLabel,
+} from "./names.ts";
 
 /** Each cluster has its own system namespaces, and the hub keeps the members' credentials in one of Karmada's. */
 function isReserved(namespace: string): boolean {
@@ -46,7 +54,7 @@ export function isPropagated(template: Readonly<Template>): boolean {
       return namespace !== "default" || name !== "kubernetes";
     case "discovery.k8s.io/EndpointSlice":
       return (namespace !== "default" || name !== "kubernetes") &&
-        labels["endpointslice.kubernetes.io/managed-by"] !== "federation.sauropod.dev";
+        labels["endpointslice.kubernetes.io/managed-by"] !== importManager;
     case "apiextensions.k8s.io/CustomResourceDefinition":
       return isPropagatedKind(`${text(dig(template, "spec", "group"))}/`);
     default:
@@ -128,11 +136,16 @@ export function policyOf(
   );
   const chosen = holder === undefined
     ? ranked[0]
-    : ranked.find((each) => each.spec.preemption === "Always" && outranks(each, holder) > 0) ?? holder;
+    : ranked.find((each) => mayPreempt(each, holder) && outranks(each, holder) > 0) ?? holder;
   const isAutomatic = kindKey(template) === "/Namespace" && template.metadata?.labels?.[skipNamespaceLabel] !== "true";
   if (!isAutomatic) return chosen;
   // A narrower placement would delete the namespace, with all that is in it, from members that have it already.
   return chosen === undefined ? namespacePolicy : { ...chosen, spec: { ...chosen.spec, placement: everyMember } };
+}
+
+function mayPreempt({ metadata, spec }: Readonly<PropagationPolicy>, holder: Readonly<PropagationPolicy>): boolean {
+  const isLimited = metadata?.annotations?.[limitedPreemptionAnnotation] !== undefined;
+  return spec.preemption === "Always" && !(isLimited && holder.metadata?.namespace === undefined);
 }
 
 /** In the order in which they apply: cluster-wide before namespaced, the more precise later, and then by name. */

@@ -121,7 +121,7 @@ export function hubObjects(): Manifest[] {
     }),
     definition(resources.workloadRebalancers, rebalancer, {}),
     ...multiclusterDefinitions,
-    // Works hold copies of Secrets, and an override evades the hub's admission: the default roles get neither.
+    // Works hold copies of Secrets, and the hub's admission does not see the result of an override: the default roles get neither.
     partOfRole("view", "system:federation-reader", [
       rule("get list watch", policies.group, policies.resource),
       rule("get list watch", bindings.group, bindings.resource),

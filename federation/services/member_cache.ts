@@ -104,7 +104,7 @@ export class MemberCache {
     return { service: this.#services.get(key), serviceExport: this.#exports.get(key), slices };
   }
 
-  importer(cluster: string, key: string): Importer {
+  importer(cluster: string, key: string): Omit<Importer, "hubId"> {
     const { namespace = "", name } = splitKey(key);
     const found = this.#namespaces.get(namespace);
     return {

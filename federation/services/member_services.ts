@@ -9,6 +9,7 @@ import { performWrites, startQueue } from "./writer.ts";
 
 /** What one member needs of the whole federation. */
 export interface ClusterSet extends Pick<CacheEvents, "exportChanged" | "serviceChanged"> {
+  readonly hubId: string;
   sources(key: string): Source[];
   exportedKeys(): string[];
   /** A member's state has changed, which concerns every Service. */
@@ -86,7 +87,11 @@ export class MemberServices {
     const cache = this.#cache;
     const isCurrent = () => this.#state === "live" && !this.#scope.signal.aborted;
     if (cache === null || !isCurrent()) return;
-    const writes = planImport(cache.importer(name, key), this.#set.sources(key), this.#deps.clock.now());
+    const writes = planImport(
+      { ...cache.importer(name, key), hubId: this.#set.hubId },
+      this.#set.sources(key),
+      this.#deps.clock.now(),
+    );
     await performWrites(writes, { rest, resources: cache.resources }, isCurrent);
   }
 }

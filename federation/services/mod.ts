@@ -7,16 +7,18 @@ import { type ClusterSet, MemberServices } from "./member_services.ts";
 
 export interface ServicesContext {
   readonly hub: RestClient;
+  readonly hubId: string;
   /** It must have synced: whatever was imported from a cluster that it lacks is deleted. */
   readonly members: Pick<Members, "subscribe">;
   readonly scope: Scope;
 }
 
-export function startMultiClusterServices({ hub, members, scope }: ServicesContext, deps: FederationDeps): void {
+export function startMultiClusterServices({ hub, hubId, members, scope }: ServicesContext, deps: FederationDeps): void {
   if (scope.signal.aborted) return;
   const byName = new Map<string, MemberServices>();
   const caches = () => [...byName.values()].flatMap(({ cache }) => cache ?? []);
   const set: ClusterSet = {
+    hubId,
     sources: (key) => Array.from(byName.values(), (member) => member.source(key)),
     exportedKeys: () => [...new Set(caches().flatMap((cache) => cache.exportedKeys()))],
     exportChanged(key) {

@@ -1,12 +1,19 @@
 import { importNameLabel, multiclusterVersions, serviceImports } from "../../api/multicluster.ts";
-import { endpointSlices, type ResourceInfo, services } from "../../api/resources.ts";
+import { endpointSlices, leases, type ResourceInfo, services } from "../../api/resources.ts";
 import { nullIfNotFound, type RestClient } from "../../client/mod.ts";
+import { hubLease, hubOf } from "../core/ownership.ts";
 import { managedByLabel, manager, sliceManagedByLabel } from "./core/types.ts";
 
-/** Deletes what was imported into a cluster that has left its federation, and would lead nowhere. Its exports stay. */
-export async function removeImports(rest: RestClient): Promise<void> {
+/** Deletes what was imported into a cluster that has left its federation, and the hub's Lease. Its exports stay. */
+export async function removeImports(rest: RestClient, hubId: string): Promise<void> {
+  const lease = hubLease(hubId);
+  // A hub that still runs the code of ac49c45b has neither a Lease nor a label.
+  const isAnnounced = await rest.get(leases, lease.name, lease.namespace).catch(nullIfNotFound) !== null;
   async function removeAll(info: ResourceInfo, labelSelector: string): Promise<void> {
-    const { items = [] } = await rest.list(info, { labelSelector }).catch(nullIfNotFound) ?? {};
+    const list = await rest.list(info, { labelSelector }).catch(nullIfNotFound);
+    const items = (list?.items ?? []).filter((each) =>
+      hubOf(each) === hubId || (!isAnnounced && hubOf(each) === undefined)
+    );
     await Promise.all(
       items.map(({ metadata }) => rest.delete(info, metadata?.name ?? "", metadata?.namespace).catch(nullIfNotFound)),
     );
@@ -15,4 +22,5 @@ export async function removeImports(rest: RestClient): Promise<void> {
   await removeAll(services, `${managed},${importNameLabel}`);
   await removeAll(endpointSlices, `${sliceManagedByLabel}=${manager},${importNameLabel}`);
   for (const version of multiclusterVersions) await removeAll({ ...serviceImports, version }, managed);
+  await rest.delete(leases, lease.name, lease.namespace).catch(nullIfNotFound);
 }

@@ -5,7 +5,7 @@ import { endpointSlices, namespaces, secrets, services } from "../../api/resourc
 import { start, type TestServer } from "../../apiserver/testing.ts";
 import { createRestClient, type RestClient, type Transport } from "../../client/mod.ts";
 import { silentLog, testRandom } from "../../client/testing.ts";
-import { clusters, memberObjects, removeImports, startFederation } from "../../federation/mod.ts";
+import { clusterIdOf, clusters, memberObjects, removeImports, startFederation } from "../../federation/mod.ts";
 import { inProcess } from "./in_process.ts";
 
 const namespace = "default";
@@ -139,7 +139,7 @@ Deno.test("exports become imports in every member, outlast a silent member and a
     await pass(500);
     assert.deepEqual((await inWest.list(serviceImports)).items.map(({ metadata }) => metadata?.name), ["web"]);
     assert.deepEqual((await webImport(inWest)).status?.clusters, [{ cluster: "west" }]);
-    await removeImports(inEast);
+    await removeImports(inEast, await clusterIdOf(hub) ?? "");
     assert.deepEqual((await inEast.list(serviceImports)).items, []);
     for (const info of [services, endpointSlices]) {
       const names = (await inEast.list(info)).items.map(({ metadata }) => metadata?.name ?? "");

@@ -8,8 +8,10 @@ import {
   type ServiceImport,
   sourceClusterLabel,
 } from "../../../api/multicluster.ts";
+import { controllerOf } from "../../../api/pods.ts";
 import { omitUndefined } from "../../../base/objects.ts";
-import { templateUidAnnotation } from "../../core/names.ts";
+import { hubLabel, templateUidAnnotation } from "../../core/names.ts";
+import { hubOf } from "../../core/ownership.ts";
 import { type ClusterExport, exportConditions, type Exported, merge, validExports } from "./exports.ts";
 import { copySlices, retainedSlices, shortHash, type SliceCopy, sliceWrites, sourceOf } from "./slices.ts";
 import { managedByLabel, manager, type ServiceName, serviceNameLabel, type Source } from "./types.ts";
@@ -18,6 +20,7 @@ import { put, putStatus, remove, type Write } from "./writes.ts";
 /** What the importing member has now. */
 export interface Importer extends ServiceName {
   readonly cluster: string;
+  readonly hubId: string;
   /** False if the namespace does not exist there, or is being deleted. */
   readonly hasNamespace: boolean;
   readonly isOnLoopback: boolean;
@@ -36,15 +39,37 @@ export function derivedName(name: string): string {
   return whole.length <= maxNameLength ? whole : whole.slice(0, maxNameLength - suffix.length) + suffix;
 }
 
-/** Not one that a policy has taken over since: the two controllers would overwrite each other for ever. */
-function isManaged(object: Readonly<KubeObject> | undefined): boolean {
+/**
+ * Whether the hub made the object. One that a policy has taken over since does not count: the two controllers would overwrite
+ * each other for ever. Hubs of ac49c45b set no label, so an object without one may be this hub's.
+ */
+function isManaged(object: Readonly<KubeObject> | undefined, hubId: string): boolean {
   const { labels, annotations } = object?.metadata ?? {};
-  return labels?.[managedByLabel] === manager && annotations?.[templateUidAnnotation] === undefined;
+  return labels?.[managedByLabel] === manager && annotations?.[templateUidAnnotation] === undefined &&
+    (labels[hubLabel] ?? hubId) === hubId;
+}
+
+/** Whether another hub or another implementation of the API serves the import. A user's own import has no address yet. */
+function isForeign({ serviceImport, derived, hubId }: Importer): boolean {
+  if (serviceImport === undefined || isManaged(serviceImport, hubId)) return false;
+  const { metadata, spec } = serviceImport;
+  const program = metadata?.labels?.[managedByLabel];
+  if (
+    controllerOf(metadata) !== undefined ||
+    (program !== undefined && program !== manager && !/^(Helm|kustomize)/.test(program))
+  ) {
+    return true;
+  }
+  if (hubOf(serviceImport) !== undefined) return hubOf(serviceImport) !== hubId;
+  return spec?.ips?.some((ip) => !isManaged(derived, hubId) || ip !== derived?.spec?.clusterIP) === true;
 }
 
 /** @param sources every member, the importer too. One that is not among them has left. */
-export function planImport(importer: Importer, sources: readonly Source[], now: number): Write[] {
-  if (!importer.hasNamespace) return [];
+export function planImport(found: Importer, sources: readonly Source[], now: number): Write[] {
+  if (!found.hasNamespace) return [];
+  const importer = { ...found, slices: found.slices.filter((each) => (hubOf(each) ?? found.hubId) === found.hubId) };
+  // The other implementation also reports on the member's export.
+  if (isForeign(importer)) return removals({ ...importer, serviceImport: undefined }, now);
   const exports = validExports(sources);
   const own = sources.find(({ cluster }) => cluster === importer.cluster)?.objects;
   const exportWrites = own?.serviceExport === undefined
@@ -59,14 +84,14 @@ function importWrites(
   seenExports: readonly ClusterExport[],
   now: number,
 ): Write[] {
-  const { namespace, name, derived, slices } = importer;
+  const { namespace, name, derived, slices, hubId } = importer;
   const isUnread = (cluster: string) => sources.some((each) => each.cluster === cluster && each.objects === null);
   const exports = withUnreadExports(seenExports, importer, isUnread);
   const merged = merge(exports);
   if (merged === null) return slices.some((slice) => isUnread(sourceOf(slice))) ? [] : removals(importer, now);
 
   const clusters = exports.map(({ cluster }) => cluster);
-  if (derived !== undefined && !isManaged(derived)) {
+  if (derived !== undefined && !isManaged(derived, hubId)) {
     const message = `The Service ${derivedName(name)} exists already, and is left alone`;
     const ready = { type: "Ready", status: "False", reason: "ServiceNameTaken", message };
     return [
@@ -81,7 +106,7 @@ function importWrites(
   const target = { ...importer, serviceName: derivedName(name), ports };
   const copies = sources.filter(({ cluster, state }) => state === "live" && clusters.includes(cluster))
     .flatMap((source) => copySlices(source, target))
-    .map((copy) => ({ ...copy, labels: { ...copy.labels, [importNameLabel]: name } }));
+    .map((copy) => ({ ...copy, labels: { ...copy.labels, [importNameLabel]: name, [hubLabel]: hubId } }));
   const wanted = [...isHeadless ? copies : preferLocal(copies, importer.cluster), ...retainedSlices(slices, sources)];
   const ready = isCurrent
     ? { type: "Ready", status: "True", reason: "Ready", message: "" }
@@ -114,13 +139,17 @@ function withUnreadExports(
   return all;
 }
 
+/** Only objects with this hub's label go: the lack of an export says nothing about those of another hub. */
 function removals(importer: Importer, now: number): Write[] {
-  const { namespace, serviceImport, derived, slices } = importer;
+  const { namespace, serviceImport, derived, slices, hubId } = importer;
+  const isOwn = (object: Readonly<KubeObject> | undefined) => object !== undefined && hubOf(object) === hubId;
   const ready = { type: "Ready", status: "False", reason: "Pending", message: "No cluster exports this Service" };
   return [
-    ...isManaged(derived) ? remove("Service", derived) : [],
-    ...sliceWrites(namespace, slices, []),
-    ...isManaged(serviceImport)
+    ...isOwn(derived) && isManaged(derived, hubId) ? remove("Service", derived) : [],
+    ...sliceWrites(namespace, slices.filter(isOwn), []),
+    ...!isOwn(serviceImport)
+      ? []
+      : isManaged(serviceImport, hubId)
       ? remove("ServiceImport", serviceImport)
       : serviceImportWrites(importer, null, { clusters: [], ready, ip: undefined }, now),
   ];
@@ -155,8 +184,17 @@ function preferLocal(copies: readonly SliceCopy[], cluster: string): SliceCopy[]
   return [...inUse, ...local, ...standby];
 }
 
-function derivedService({ namespace, name, derived }: Importer, { spec }: Exported, ports: readonly ImportedPort[]) {
-  const labels = { ...derived?.metadata?.labels, [importNameLabel]: name, [managedByLabel]: manager };
+function derivedService(
+  { namespace, name, derived, hubId }: Importer,
+  { spec }: Exported,
+  ports: readonly ImportedPort[],
+) {
+  const labels = {
+    ...derived?.metadata?.labels,
+    [importNameLabel]: name,
+    [managedByLabel]: manager,
+    [hubLabel]: hubId,
+  };
   const { sessionAffinity = "None", sessionAffinityConfig, trafficDistribution } = spec;
   return {
     ...derived,
@@ -179,25 +217,27 @@ interface ImportState {
 }
 
 /**
- * A ServiceImport that somebody else has made, as in Karmada's tutorials, only gets its address and status: its author may
+ * A ServiceImport that somebody else has made, as in Karmada's tutorials, only gets its address, its status and the hub's label: its author may
  * apply it again at any time.
  */
 function serviceImportWrites(
-  { namespace, name, serviceImport: old }: Importer,
+  { namespace, name, serviceImport: old, hubId }: Importer,
   merged: Exported | null,
   { clusters, ready, ip }: ImportState,
   now: number,
 ): Write[] {
-  const exported = old === undefined || isManaged(old) ? merged : null;
+  const exported = old === undefined || isManaged(old, hubId) ? merged : null;
   const spec = exported?.spec ?? old?.spec;
   if (spec === undefined) return [];
-  const metadata = exported === null ? old?.metadata ?? {} : omitUndefined({
-    ...old?.metadata,
-    namespace,
-    name,
-    labels: { ...exported.labels, [managedByLabel]: manager },
-    annotations: Object.keys(exported.annotations).length === 0 ? undefined : exported.annotations,
-  });
+  const metadata = exported === null
+    ? { ...old?.metadata, labels: { ...old?.metadata?.labels, [hubLabel]: hubId } }
+    : omitUndefined({
+      ...old?.metadata,
+      namespace,
+      name,
+      labels: { ...exported.labels, [managedByLabel]: manager, [hubLabel]: hubId },
+      annotations: Object.keys(exported.annotations).length === 0 ? undefined : exported.annotations,
+    });
   const ips = ip === undefined ? undefined : [ip];
   const wanted = { ...old, metadata, spec: { ...omitUndefined({ ...spec, ips }), ipFamilies: ["IPv4"] } };
   const writes = put<ServiceImport>("ServiceImport", old, wanted);

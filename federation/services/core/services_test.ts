@@ -36,6 +36,7 @@ const empty: Importer = {
   namespace: "shop",
   name: "web",
   cluster: "a",
+  hubId: "hub",
   hasNamespace: true,
   isOnLoopback: false,
   serviceImport: undefined,
@@ -166,6 +167,29 @@ Deno.test("planImport() neither changes nor deletes a user's own Service or Serv
   const adopted = settle([b], { ...empty, serviceImport });
   assert.deepEqual(adopted.serviceImport?.spec, { ...serviceImport.spec, ips: ["10.0.0.9"], ipFamilies: ["IPv4"] });
   assert.deepEqual(settle([], adopted).serviceImport?.spec, { ...serviceImport.spec, ipFamilies: ["IPv4"] });
+});
+
+Deno.test("planImport() writes nothing that another hub or another implementation serves", () => {
+  const spec = { type: "ClusterSetIP" as const, ports: [http] };
+  const theirs: ServiceImport[] = [
+    { metadata: { labels: { "app.kubernetes.io/managed-by": "another-mesh" } }, spec },
+    { metadata: {}, spec: { ...spec, ips: ["10.0.0.77"] } },
+  ];
+  const ofAnotherHub = settle([b], { ...empty, hubId: "another" });
+  for (const sources of [[], [a], [c]]) {
+    for (const serviceImport of theirs) assert.deepEqual(planImport({ ...empty, serviceImport }, sources, 0), []);
+    assert.deepEqual(planImport({ ...ofAnotherHub, hubId: "hub" }, sources, 0), []);
+  }
+});
+
+Deno.test("planImport() labels the imports of ac49c45b while they are exported, and never deletes unlabelled ones", () => {
+  const current = settle([b]);
+  const old: Importer = JSON.parse(
+    JSON.stringify(current, (key, value) => key === "sauropod.dev/hub" ? undefined : value),
+  );
+  assert.deepEqual(planImport(old, [], 0), []);
+  assert.deepEqual(planImport(old, [b], 0).map(({ verb }) => verb), ["update", "update", "update"]);
+  assert.deepEqual(settle([], settle([b], old)), empty);
 });
 
 Deno.test("planImport() leaves an import to the policy that has overwritten it", () => {

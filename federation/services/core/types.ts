@@ -24,8 +24,6 @@ export interface ServiceName {
   readonly name: string;
 }
 
-/** The value of the `managed-by` labels of everything that is written here. */
-export const manager = "federation.sauropod.dev";
-export const managedByLabel = "app.kubernetes.io/managed-by";
+export { importManager as manager, managedByLabel } from "../../core/names.ts";
 export const sliceManagedByLabel = "endpointslice.kubernetes.io/managed-by";
 export const serviceNameLabel = "kubernetes.io/service-name";

@@ -234,7 +234,7 @@ Deno.test("a hub propagates objects to its members", async (t) => {
       await world.condition(widgets, "w", "Ready", "Starting");
       await report("member2", "True", "Fine");
       await world.condition(widgets, "w", "Ready", "Fine");
-      equal(dig(await hub.client.get(widgets, "w", namespace), "status", "size"), 4);
+      await hub.until(async () => dig(await hub.client.get(widgets, "w", namespace), "status", "size") === 4);
       deepEqual((await world.find<Template>("member2", widgets, "w"))?.["spec"], { size: 2 });
     },
   );

@@ -1,0 +1,118 @@
+/**
+ * Writes bindings so that each is a witness of its template's deletion (ADR 56). A witness has the hub's finalizer, so it
+ * outlasts the template, and the template as its owner, which the garbage collector removes for `--cascade=orphan`.
+ */
+import { equalJson } from "../api/json_value.ts";
+import { isDeleted, type KubeObject } from "../api/meta.ts";
+import { namespaces } from "../api/resources.ts";
+import { omitUndefined } from "../base/objects.ts";
+import { keyOf, nullIfNotFound } from "../client/mod.ts";
+import { isOwned, isWitness, type WantedBinding } from "./core/binding.ts";
+import { bindingFinalizer, bindingName, referenceOf, uniqueName } from "./core/names.ts";
+import type { Hub } from "./hub.ts";
+import type { OwnWrites } from "./own_writes.ts";
+import type { Kind, ResourceBinding, Template } from "./types.ts";
+
+export interface Bound {
+  readonly key: string;
+  readonly kind: Kind;
+  readonly template: Readonly<Template>;
+  readonly binding: Readonly<ResourceBinding> | undefined;
+}
+
+export class BindingWriter {
+  readonly #hub: Hub;
+  readonly #writes: OwnWrites;
+
+  constructor(hub: Hub, writes: OwnWrites) {
+    this.#hub = hub;
+    this.#writes = writes;
+  }
+
+  /**
+   * Resolves with the existing binding itself if it needs no change, and with undefined if it cannot be written yet.
+   * @param isDispatched whether a member may have the object already
+   */
+  async write(
+    bound: Bound,
+    wanted: WantedBinding,
+    isDispatched: boolean,
+  ): Promise<Readonly<ResourceBinding> | undefined> {
+    const { key, binding } = bound;
+    const isNew = binding === undefined && !isDispatched;
+    if (isNew || (binding !== undefined && isWitness(binding) && !isDeleted(binding))) {
+      return await this.#put(bound, wanted, true);
+    }
+    // The cache may not show yet that the template was orphaned, and a new owner reference would turn that into a deletion.
+    if (!await this.#isAlive(bound)) return undefined;
+    if (binding !== undefined && isDeleted(binding)) {
+      if (otherFinalizers(binding).length > 0) return undefined;
+      await this.#setFinalizer(key, binding, false);
+    }
+    const kept = binding !== undefined && isDeleted(binding) ? undefined : binding;
+    const owned = await this.#put({ ...bound, binding: kept }, wanted, false);
+    // The garbage collector orphans only the dependents that existed when the template was deleted.
+    return await this.#isAlive(bound) ? await this.#setFinalizer(key, owned, true) : undefined;
+  }
+
+  /** Fails with a conflict if the binding has changed since it was read. */
+  async drop(key: string, binding: Readonly<ResourceBinding>): Promise<void> {
+    const { client, bindings } = this.#hub;
+    const { namespace, name = "", uid = "" } = binding.metadata ?? {};
+    if (await this.#setFinalizer(key, binding, false).catch(nullIfNotFound) === null || isDeleted(binding)) return;
+    await client.delete(bindings.info(namespace), name, namespace, { preconditions: { uid } }).catch(nullIfNotFound);
+  }
+
+  /** Reads from the API that neither the template nor its namespace is being deleted. */
+  async #isAlive({ kind, template }: Bound): Promise<boolean> {
+    const { client } = this.#hub;
+    const { namespace, name = "", uid } = template.metadata ?? {};
+    const stays = (object: KubeObject | null) => object !== null && !isDeleted(object);
+    const live = await client.get(kind.info, name, namespace).catch(nullIfNotFound);
+    return stays(live) && live?.metadata?.uid === uid &&
+      (namespace === undefined || stays(await client.get(namespaces, namespace).catch(nullIfNotFound)));
+  }
+
+  async #put(
+    { key, template, binding }: Bound,
+    { annotations, spec }: WantedBinding,
+    hasFinalizer: boolean,
+  ): Promise<Readonly<ResourceBinding>> {
+    const { client, bindings } = this.#hub;
+    const reference = referenceOf(template);
+    const { namespace, apiVersion, kind, name } = reference;
+    const [info, informer] = [bindings.info(namespace), bindings.informer(namespace)];
+    const ownerReferences = [{ apiVersion, kind, name, uid: template.metadata?.uid ?? "", controller: true }];
+    const finalizers = [...otherFinalizers(binding), ...hasFinalizer ? [bindingFinalizer] : []];
+    const metadata = { ...binding?.metadata, annotations, ownerReferences, finalizers };
+    if (binding !== undefined) {
+      const isCurrent = isOwned(binding) &&
+        equalJson([binding.spec, binding.metadata?.annotations ?? {}], [spec, annotations]);
+      if (isCurrent) return binding;
+      return this.#writes.note(key, informer, await client.update(info, { ...binding, metadata, spec }));
+    }
+    const usual = bindingName(reference);
+    const holder = usual === null
+      ? undefined
+      : informer.get(keyOf({ metadata: omitUndefined({ namespace, name: usual }) }));
+    const isFree = usual !== null && (holder === undefined || holder.spec.resource.uid === template.metadata?.uid);
+    const identity = omitUndefined({ namespace, name: isFree ? usual : uniqueName(reference) });
+    const created = await client.create<ResourceBinding>(info, { metadata: { ...metadata, ...identity }, spec });
+    return this.#writes.note(key, informer, created);
+  }
+
+  async #setFinalizer(key: string, binding: Readonly<ResourceBinding>, isSet: boolean): Promise<ResourceBinding> {
+    const { client, bindings } = this.#hub;
+    const { namespace } = binding.metadata ?? {};
+    const finalizers = [...otherFinalizers(binding), ...isSet ? [bindingFinalizer] : []];
+    const written = await client.update(bindings.info(namespace), {
+      ...binding,
+      metadata: { ...binding.metadata, finalizers },
+    });
+    return this.#writes.note(key, bindings.informer(namespace), written);
+  }
+}
+
+function otherFinalizers(binding: Readonly<ResourceBinding> | undefined): string[] {
+  return (binding?.metadata?.finalizers ?? []).filter((each) => each !== bindingFinalizer);
+}

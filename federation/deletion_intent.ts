@@ -1,0 +1,84 @@
+/** Finds out whether a template is gone, and what its user meant to happen in the members (ADR 56). */
+import { isDeleted, type KubeObject } from "../api/meta.ts";
+import { customResourceDefinitions, namespaces } from "../api/resources.ts";
+import { omitUndefined } from "../base/objects.ts";
+import { isNotFound, nullIfNotFound } from "../client/mod.ts";
+import { containerKeys, isOwned, isWitness } from "./core/binding.ts";
+import { splitTemplateKey } from "./core/names.ts";
+import type { Hub } from "./hub.ts";
+import type { ResourceBinding } from "./types.ts";
+import type { Removal } from "./work_writer.ts";
+
+export class DeletionIntents {
+  readonly #hub: Hub;
+
+  constructor(hub: Hub) {
+    this.#hub = hub;
+  }
+
+  /**
+   * Reads the uid of the template from the API. Null: it does not exist. Undefined: the hub cannot tell at the moment.
+   * @param definition the name of the kind's CRD, if it has one
+   */
+  async liveUid(key: string, definition: string | undefined): Promise<string | null | undefined> {
+    const { client, templates } = this.#hub;
+    const { kind, namespace, name } = splitTemplateKey(key);
+    const info = templates.watch(kind)?.kind.info;
+    if (info !== undefined) {
+      // The 404 of a GET may also mean that an apiserver does not serve the kind. An empty list is unambiguous.
+      const fieldSelector = `metadata.name=${name.replace(/[\\,=]/g, "\\$&")}`;
+      try {
+        const { items } = await client.list(info, omitUndefined({ namespace: namespace || undefined, fieldSelector }));
+        return items[0]?.metadata?.uid ?? null;
+      } catch (error) {
+        if (!isNotFound(error)) throw error;
+      }
+    }
+    const isDefined = definition !== undefined &&
+      await client.get(customResourceDefinitions, definition).catch(nullIfNotFound) !== null;
+    return isDefined ? undefined : null;
+  }
+
+  /** The template with this uid must be gone. @param binding as it was read from the API after that was known */
+  async removalOf(key: string, uid: string, binding: Readonly<ResourceBinding> | undefined): Promise<Removal> {
+    const own = this.#hub.templates.sawDeleted(key, uid) ? "delete" : testimonyOf(binding);
+    const removals = [own, ...await this.containerRemovals(key, binding)];
+    return removals.includes("release") ? "release" : removals.includes("forget") ? "forget" : "delete";
+  }
+
+  /** A template also goes with its namespace or its CRD. If that was orphaned, so is the template. */
+  async containerRemovals(key: string, binding: Readonly<ResourceBinding> | undefined): Promise<Removal[]> {
+    const { client, bindings, templates } = this.#hub;
+    const definition = binding?.spec.definition ?? templates.watch(splitTemplateKey(key).kind)?.kind.definition;
+    return await Promise.all(
+      containerKeys(key, definition).map(async (containerKey) => {
+        const { kind, name } = splitTemplateKey(containerKey);
+        const isNamespace = kind === "/Namespace";
+        const live = await client.get(isNamespace ? namespaces : customResourceDefinitions, name).catch(nullIfNotFound);
+        const uid = isNamespace ? live?.metadata?.uid : definition?.uid;
+        const container = live?.metadata?.uid === uid ? live : null;
+        if (container !== null && !isDeleted(container)) return "delete";
+        if (container !== null && isBeingOrphaned(container)) return "release";
+        // The garbage collector changes the binding before it removes the finalizer, so this read must come second.
+        const witness = bindings.byIndex("template", containerKey).find(({ spec }) => spec.resource.uid === uid);
+        return testimonyOf(witness && await this.liveBinding(witness));
+      }),
+    );
+  }
+
+  async liveBinding(cached: Readonly<ResourceBinding>): Promise<ResourceBinding | undefined> {
+    const { client, bindings } = this.#hub;
+    const { namespace, name = "", uid } = cached.metadata ?? {};
+    const live = await client.get<ResourceBinding>(bindings.info(namespace), name, namespace).catch(nullIfNotFound);
+    return live !== null && live.metadata?.uid === uid ? live : undefined;
+  }
+}
+
+function testimonyOf(binding: Readonly<ResourceBinding> | undefined): Removal {
+  if (binding === undefined) return "forget";
+  return isWitness(binding) ? "delete" : isOwned(binding) ? "forget" : "release";
+}
+
+function isBeingOrphaned({ metadata }: Readonly<KubeObject>): boolean {
+  return metadata?.finalizers?.includes("orphan") === true;
+}

@@ -1,0 +1,148 @@
+/** Looks at everything that a member holds: before a deletion that would harm other objects, and for `federation status`. */
+import type { APIGroupList, APIResourceList, CustomResourceDefinition } from "../api/gen/types.ts";
+import { representative } from "../api/custom_resources.ts";
+import { isDeleted } from "../api/meta.ts";
+import { defineResource, namespaces, type ResourceInfo } from "../api/resources.ts";
+import { controllerOf } from "../api/pods.ts";
+import { errorFromBody } from "../api/status.ts";
+import { omitUndefined } from "../base/objects.ts";
+import { type ListOptions, nullIfNotFound, type RestClient } from "../client/mod.ts";
+import { mapLimit } from "../platform/async/mod.ts";
+import { builtInKinds, dependenciesOf, keyOfKind, referringKinds } from "./core/kinds.ts";
+import {
+  executionNamespace,
+  keptAnnotation,
+  kindKey,
+  managedLabel,
+  referenceOf,
+  templateKey,
+  uniqueName,
+} from "./core/names.ts";
+import { holdsNamespace, hubOf, isPropagatedCopy } from "./core/ownership.ts";
+import { inventoryPage, inventoryRequests } from "./limits.ts";
+import { works } from "./resources.ts";
+import type { Template, TemplateReference } from "./types.ts";
+
+/** An object with the hub's marks that no Work stands for. */
+export interface UnaccountedObject extends TemplateReference {
+  /** The object for which the hub has spared this one. */
+  readonly keptFor?: string;
+}
+
+/** A cluster's identity is the uid of its `kube-system`, as in Karmada. */
+export async function clusterIdOf(client: RestClient): Promise<string | undefined> {
+  return (await client.get(namespaces, "kube-system").catch(nullIfNotFound))?.metadata?.uid;
+}
+
+export class Inventory {
+  readonly #member: RestClient;
+  readonly #hubId: string;
+
+  constructor(member: RestClient, hubId: string) {
+    this.#member = member;
+    this.#hubId = hubId;
+  }
+
+  /** Finds an object that would be lost with a namespace or a CRD. Rejects unless every kind could be listed. */
+  async dependentOf(container: Readonly<Template>): Promise<Template | undefined> {
+    if (container.kind === namespaces.kind) {
+      const { found, silent } = await this.#kinds();
+      const kinds = found.filter(({ namespaced }) => namespaced);
+      const keys = new Set(kinds.map(keyOfKind));
+      const options = { namespace: container.metadata?.name ?? "" };
+      const held = await mapLimit(
+        kinds,
+        inventoryRequests,
+        (info) => this.#find(info, options, (object) => holdsNamespace(object, this.#hubId, keys)),
+      );
+      const first = held.find((each) => each !== undefined);
+      if (first === undefined && silent.length > 0) throw new Error(`The member does not serve ${silent.join(", ")}`);
+      return first;
+    }
+    const info = representative(container as unknown as CustomResourceDefinition);
+    if (info === null) throw new Error(`The member serves no version of ${container.metadata?.name}`);
+    return await this.#find(info, {}, (object) => !isDeleted(object));
+  }
+
+  /** Finds a workload that refers to a ConfigMap, a Secret or a ServiceAccount. Its pods and ReplicaSets follow it. */
+  async userOf(dependency: Readonly<Template>): Promise<Template | undefined> {
+    const key = templateKey(referenceOf(dependency));
+    const isUser = (object: Readonly<Template>) =>
+      !isDeleted(object) && !referringKinds.includes(kindKey(controllerOf(object.metadata) ?? {})) &&
+      dependenciesOf(object).includes(key);
+    const kinds = referringKinds.flatMap((kind) => builtInKinds.get(kind)?.info ?? []);
+    const options = { namespace: dependency.metadata?.namespace ?? "" };
+    const users = await mapLimit(kinds, inventoryRequests, (info) => this.#find(info, options, isUser));
+    return users.find((each) => each !== undefined);
+  }
+
+  /** Lists the objects in the member that have this hub's marks and no Work. */
+  async unaccounted(hub: RestClient, member: string): Promise<UnaccountedObject[]> {
+    const candidates = await this.#marked((await this.#kinds()).found);
+    const list = await hub.list(works, { namespace: executionNamespace(member) });
+    const names = new Set(list.items.map(({ metadata }) => metadata?.name));
+    const suspects = candidates.filter(({ object }) => !names.has(uniqueName(referenceOf(object))));
+    // An object may have gone with its Work between the two lists.
+    const again = await this.#marked([...new Set(suspects.map(({ info }) => info))]);
+    const uids = new Set(again.map(({ object }) => object.metadata?.uid));
+    return suspects.filter(({ object }) => uids.has(object.metadata?.uid)).map(({ object }) =>
+      omitUndefined({ ...referenceOf(object), keptFor: object.metadata?.annotations?.[keptAnnotation] })
+    );
+  }
+
+  async #marked(kinds: readonly ResourceInfo[]): Promise<{ info: ResourceInfo; object: Template }[]> {
+    const lists = await mapLimit(kinds, inventoryRequests, async (info) => {
+      const list = await this.#member.list<Template>(info, { labelSelector: `${managedLabel}=true` })
+        .catch(nullIfNotFound);
+      return (list?.items ?? []).map((object) => ({ info, object }));
+    });
+    return lists.flat().filter(({ object }) =>
+      isPropagatedCopy(object) && !isDeleted(object) && (hubOf(object) ?? this.#hubId) === this.#hubId
+    );
+  }
+
+  async #find(
+    info: ResourceInfo,
+    options: ListOptions,
+    matches: (object: Readonly<Template>) => boolean,
+  ): Promise<Template | undefined> {
+    let next: string | undefined;
+    do {
+      const page = omitUndefined({ ...options, limit: inventoryPage, continue: next });
+      const { items, metadata } = await this.#member.list<Template>(info, page);
+      const found = items.find(matches);
+      if (found !== undefined) return found;
+      next = metadata.continue;
+    } while (next);
+    return undefined;
+  }
+
+  /** Discovers one version of each kind that stores objects, except Events. `silent` names the versions that did not answer. */
+  async #kinds(): Promise<{ found: ResourceInfo[]; silent: string[] }> {
+    const { groups } = await this.#discover<APIGroupList>("/apis");
+    const remote = groups.flatMap(({ preferredVersion, versions }) => [preferredVersion ?? [], versions].flat());
+    const silent: string[] = [];
+    const groupVersions = [...new Set(["v1", ...remote.map(({ groupVersion }) => groupVersion)])];
+    const lists = await mapLimit(groupVersions, inventoryRequests, async (groupVersion) => {
+      const [version = "", group = ""] = groupVersion.split("/").reverse();
+      // Metrics are computed on request, and their servers are often down.
+      if (group.endsWith("metrics.k8s.io")) return [];
+      const list = await this.#discover<APIResourceList>(`/${group === "" ? "api" : "apis"}/${groupVersion}`)
+        .catch(() => void silent.push(groupVersion));
+      return (list?.resources ?? []).filter(({ name, verbs }) =>
+        !name.includes("/") && verbs.includes("list") && verbs.includes("delete")
+      ).map(({ kind, name, namespaced }) => defineResource(group, version, kind, name, { namespaced }));
+    });
+    const byKind = new Map<string, ResourceInfo>();
+    for (const info of lists.flat()) byKind.getOrInsert(keyOfKind(info), info);
+    for (const events of ["/Event", "events.k8s.io/Event"]) byKind.delete(events);
+    return { found: [...byKind.values()], silent };
+  }
+
+  async #discover<T>(path: string): Promise<T> {
+    const response = await this.#member.raw(path);
+    const text = await response.text();
+    if (!response.ok) throw errorFromBody(response.status, undefined);
+    return JSON.parse(text);
+  }
+}

@@ -1,0 +1,66 @@
+/** Takes a template that is gone out of the members, or leaves it to them. */
+import type { BindingWriter } from "./binding_writer.ts";
+import { claimKeyOf } from "./core/binding.ts";
+import { definitionNameOf, manifestOf, originOf } from "./core/render.ts";
+import { DeletionIntents } from "./deletion_intent.ts";
+import type { Hub } from "./hub.ts";
+import type { ResourceBinding, Work } from "./types.ts";
+import type { WorkWriter } from "./work_writer.ts";
+
+/** The bindings and Works under a template key that do not belong to the template in the cache. */
+export interface Remains {
+  readonly key: string;
+  readonly bindings: readonly Readonly<ResourceBinding>[];
+  readonly works: readonly Readonly<Work>[];
+}
+
+export class Withdrawal {
+  readonly #hub: Hub;
+  readonly #intents: DeletionIntents;
+  readonly #bindings: BindingWriter;
+  readonly #works: WorkWriter;
+
+  constructor(hub: Hub, bindings: BindingWriter, works: WorkWriter) {
+    this.#hub = hub;
+    this.#intents = new DeletionIntents(hub);
+    this.#bindings = bindings;
+    this.#works = works;
+  }
+
+  /** Resolves with false if the hub cannot tell whether the template exists. */
+  async run({ key, bindings, works }: Remains): Promise<boolean> {
+    const definition = bindings[0]?.spec.definition?.name ?? (works[0] && definitionNameOf(works[0]));
+    const liveUid = await this.#intents.liveUid(key, definition);
+    if (liveUid === undefined) return false;
+    const uidOfBinding = ({ spec }: Readonly<ResourceBinding>) => spec.resource.uid ?? "";
+    const uidOfWork = (work: Readonly<Work>) => originOf(manifestOf(work)) ?? "";
+    for (const uid of new Set([...bindings.map(uidOfBinding), ...works.map(uidOfWork)])) {
+      if (uid === liveUid) continue;
+      await this.#withdraw(uid, {
+        key,
+        bindings: bindings.filter((each) => uidOfBinding(each) === uid),
+        works: works.filter((each) => uidOfWork(each) === uid),
+      });
+    }
+    return true;
+  }
+
+  async #withdraw(uid: string, { key, bindings: [cached], works }: Remains): Promise<void> {
+    // The binding of a CRD is the witness for its custom resources too.
+    if (this.#hub.bindings.byIndex("definition", uid).length > 0) return;
+    const binding = cached && await this.#intents.liveBinding(cached);
+    if (works.length > 0) {
+      const intended = await this.#intents.removalOf(key, uid, binding);
+      const removal = intended === "delete" && this.#preserves(binding, works) ? "release" : intended;
+      await this.#works.remove(key, works, removal, { isTemplateGone: true });
+    }
+    // The binding goes last, so that a hub that is killed here decides the same again.
+    if (binding !== undefined) await this.#bindings.drop(key, binding);
+  }
+
+  /** The policy counts too, since it may have been edited just before the deletion. */
+  #preserves(binding: Readonly<ResourceBinding> | undefined, works: readonly Readonly<Work>[]): boolean {
+    const policy = binding && this.#hub.policies.get(claimKeyOf(binding) ?? "");
+    return [binding, policy, ...works].some((each) => each?.spec.preserveResourcesOnDeletion === true);
+  }
+}
