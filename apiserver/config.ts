@@ -68,6 +68,8 @@ export interface ServerConfig {
   };
   /** `--authorization-mode=AlwaysAllow`. Default: the Node authorizer and RBAC decide. */
   readonly allowsEverything?: boolean;
+  /** Whether the cluster is a federation's hub, which guards the members' credentials and checks who writes its policies. */
+  readonly isHub?: boolean;
   /** Which admission plug-ins are switched on or off beside the default, by upstream's names. */
   readonly admissionPlugins?: { readonly enable?: readonly string[]; readonly disable?: readonly string[] };
   /** Requests under way at once that only read, resp. may write: together the seats that priority levels share. */

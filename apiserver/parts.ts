@@ -106,6 +106,7 @@ export function makeParts(
       synced: () => feed.synced,
       timers: deps.timers,
       allowsEverything: config.allowsEverything,
+      isHub: config.isHub,
     }),
     strategy,
   };

@@ -214,10 +214,18 @@ async function askAboutDelete(
   context: WriteContext,
   write: Admission,
 ): Promise<void> {
-  const strategy = needs.strategy(write.info);
-  const { object } = await readCurrent(needs, keyOf(strategy, write.namespace, write.name), strategy.cache.resource);
+  const object = await deletedObject(needs, write);
   if (object === null) return;
   const it = { ...write, old: object };
   await mutate(needs, context, it);
   await askValidators(needs, context, it);
+}
+
+/** Reads the object of a DELETE. Null if there is none. */
+export async function deletedObject(
+  needs: AdmissionNeeds,
+  { info, namespace, name }: Admission,
+): Promise<Admission["old"]> {
+  const strategy = needs.strategy(info);
+  return (await readCurrent(needs, keyOf(strategy, namespace, name), strategy.cache.resource)).object;
 }

@@ -55,7 +55,7 @@ export interface AdmissionNeeds extends Modifying, Pick<Platform, "clock" | "log
   readonly catalog: Catalog;
   /** Reads certificate requests; absent: they are stored unread. */
   readonly certificates: Certificates | undefined;
-  readonly config: Pick<ServerConfig, "simulatedCidr">;
+  readonly config: Pick<ServerConfig, "simulatedCidr" | "isHub">;
   /** What policies and match conditions say, parsed. */
   readonly expressions: Expressions;
   /** Reaches webhooks; absent: calling one fails. */

@@ -5,6 +5,7 @@ import { defaultTolerations } from "./default_tolerations.ts";
 import { deviceAdminAccess } from "./device_admin_access.ts";
 import { roleEscalation } from "./escalation.ts";
 import { denyExternalIps } from "./external_ips.ts";
+import { federationEscalation } from "./federation_escalation.ts";
 import { limitRanger } from "./limit_ranger.ts";
 import { namespaceLifecycle } from "./namespace_lifecycle.ts";
 import { nodeRestriction } from "./node_restriction.ts";
@@ -30,6 +31,7 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   namespaceLifecycle,
   signingRequests,
   roleEscalation,
+  federationEscalation,
   limitRanger,
   serviceAccount,
   nodeRestriction,

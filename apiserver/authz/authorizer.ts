@@ -5,6 +5,7 @@ import { limits } from "../limits.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import type { Attributes, Decision } from "./attributes.ts";
 import { decide } from "./decide.ts";
+import { credentialsRefusal, credentialsRight, reachesCredentials } from "./hub_credentials.ts";
 import type { NodeView } from "./node.ts";
 import { nodeView } from "./node_view.ts";
 import { PolicyView } from "./policy_view.ts";
@@ -15,6 +16,7 @@ export interface AuthorizerDeps {
   readonly synced: () => boolean;
   readonly timers: Timers;
   readonly allowsEverything?: boolean | undefined;
+  readonly isHub?: boolean | undefined;
 }
 
 /** Decides from the watch cache. Until the default roles are there, a refusal by role means nothing yet. */
@@ -23,6 +25,7 @@ export class Authorizer {
   readonly #roles: PolicyView;
   readonly #timers: Timers;
   readonly #allowsEverything: boolean;
+  readonly #isHub: boolean;
   #loaded = false;
   #waiting: ((loaded: boolean) => void)[] = [];
 
@@ -31,6 +34,7 @@ export class Authorizer {
     this.#roles = new PolicyView(deps.cacheOf, deps.synced);
     this.#timers = deps.timers;
     this.#allowsEverything = deps.allowsEverything ?? false;
+    this.#isHub = deps.isHub ?? false;
   }
 
   get policy(): Policy {
@@ -39,7 +43,13 @@ export class Authorizer {
 
   decide(user: User, it: Attributes): Decision {
     if (this.#allowsEverything) return { allowed: true, reason: "" };
-    return decide(user, it, this.#view, this.policy);
+    const decision = decide(user, it, this.#view, this.policy);
+    const isGuarded = this.#isHub && decision.allowed && reachesCredentials(it) && this.hidesCredentialsFrom(user);
+    return isGuarded ? credentialsRefusal : decision;
+  }
+
+  hidesCredentialsFrom(user: User): boolean {
+    return this.#isHub && !this.decide(user, credentialsRight).allowed;
   }
 
   /** Called once, when the cache has the default roles. */

@@ -1,5 +1,6 @@
 import { attributesOf } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
+import { isForAllSecrets, leaveOutCredentials } from "../authz/hub_credentials.ts";
 import { decideLoaded, denied } from "../authz/loaded.ts";
 import type { Filter } from "../exchange.ts";
 
@@ -12,7 +13,10 @@ export function authorize(authorizer: Authorizer): Filter {
       annotations["authorization.k8s.io/decision"] = decision.allowed ? "allow" : "forbid";
       annotations["authorization.k8s.io/reason"] = decision.reason;
     }
-    if (decision.allowed) return await next(exchange);
-    throw denied(exchange.user, attributes, decision.reason);
+    if (!decision.allowed) throw denied(exchange.user, attributes, decision.reason);
+    if (isForAllSecrets(attributes) && authorizer.hidesCredentialsFrom(exchange.user)) {
+      leaveOutCredentials(exchange.info.query);
+    }
+    return await next(exchange);
   };
 }

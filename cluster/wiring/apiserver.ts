@@ -2,6 +2,7 @@ import { isControllerEnabled } from "../../api/controller_names.ts";
 import { kindsWith } from "../../api/kinds/gated.ts";
 import type { ApiServerConfig } from "../../apiserver/mod.ts";
 import { serviceCidr, simulatedRange } from "../model/addresses.ts";
+import { isHub } from "../model/spec.ts";
 import { tcpEndpoint } from "../model/topology.ts";
 import type { InstanceContext } from "./context.ts";
 
@@ -27,6 +28,7 @@ export function apiServerConfig(
         ? [...disable, "TaintNodesByCondition"]
         : disable,
     },
+    isHub: isHub(spec),
     serviceCidr: serviceCidr(spec),
     ...simulatedRange(spec),
     allowLoopbackEndpoints: true,

@@ -1,0 +1,121 @@
+/**
+ * A federation's hub acts in its members as an administrator. So nobody may write a policy, a binding or a Work that has the hub
+ * do what they may not do themselves, as nobody may grant a role that they do not hold. @see docs/federation.md
+ */
+import { dependenciesAnnotation, limitedPreemptionAnnotation } from "../../api/federation.ts";
+import { dig, equalJson, items, text } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { forbidden } from "../../api/status.ts";
+import { attributesOn, deniedText } from "../authz/attributes.ts";
+import type { Catalog } from "../catalog.ts";
+import type { WriteContext } from "../registry/context.ts";
+import { type Admission, type AdmissionNeeds, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
+import { deletedObject } from "./dispatch.ts";
+
+/** The objects that a federation's object has power over. An empty namespace or name stands for all. */
+interface Reach {
+  readonly group: string;
+  readonly resource: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+const groups = ["policy.karmada.io", "work.karmada.io", "apps.karmada.io"];
+const dependencies = ["configmaps", "secrets", "persistentvolumeclaims", "serviceaccounts"];
+const writeVerbs = ["get", "create", "update", "delete"];
+const clusterPolicies = { group: "policy.karmada.io", resource: "clusterpropagationpolicies" };
+
+export const federationEscalation: AdmissionPluginDefinition = {
+  name: "FederationEscalation",
+  takesPart: "always",
+  make(needs) {
+    if (needs.config.isHub !== true) return {};
+    const concerns = ({ info, subresource }: Admission) => groups.includes(info.group) && subresource === "";
+    return {
+      mutate(write, context) {
+        if (!concerns(write)) return;
+        if (write.operation !== "DELETE") return limitPreemption(needs, write, context);
+        return deletedObject(needs, write).then((old) => check(needs, { ...write, old }, context));
+      },
+      validate(write, context) {
+        if (concerns(write)) check(needs, write, context);
+      },
+    };
+  },
+};
+
+function check({ authorizer, catalog }: AdmissionNeeds, write: Admission, { user }: WriteContext): void {
+  const { info, object, old } = write;
+  // An owner reference is enough to have the garbage collector delete the object.
+  const changesEffect = object !== null && (old === null || !equalJson(effectOf(object), effectOf(old)));
+  for (const each of [old, object].filter((each) => each !== null)) {
+    for (const reach of reachOf(info.kind, each, write.namespace, catalog)) {
+      for (const verb of changesEffect ? verbsFor(info.kind, reach) : ["delete"]) {
+        const right = attributesOn(verb, reach, reach.namespace, reach.name);
+        if (authorizer.decide(user, right).allowed) continue;
+        const why = `it would act in the members with rights that its author lacks: ${deniedText(user.name, right)}`;
+        throw forbidden(info, displayName(each), why);
+      }
+    }
+  }
+}
+
+function effectOf(object: KubeObject): unknown {
+  return [dig(object, "spec"), object.metadata?.annotations?.[dependenciesAnnotation] ?? ""];
+}
+
+/** Overrides and Works pass no escalation check on the hub, so they can turn any role or binding into any other. */
+function verbsFor(kind: string, { group }: Reach): string[] {
+  const rewrites = kind === "Work" || kind.endsWith("OverridePolicy");
+  return rewrites && ["rbac.authorization.k8s.io", "*"].includes(group)
+    ? [...writeVerbs, "escalate", "bind"]
+    : writeVerbs;
+}
+
+function reachOf(kind: string, object: KubeObject, ownNamespace: string, catalog: Catalog): Reach[] {
+  const everything = (namespace: string) => [{ group: "*", resource: "*", namespace, name: "" }];
+  if (kind === "Work") return everything("");
+  const spec = dig(object, "spec");
+  const selectors = kind.endsWith("Binding")
+    ? [dig(spec, "resource")]
+    : items(dig(spec, kind === "WorkloadRebalancer" ? "workloads" : "resourceSelectors"));
+  if (selectors.length === 0) return everything(ownNamespace);
+  const takesAlong = dig(spec, "propagateDeps") === true ||
+    object.metadata?.annotations?.[dependenciesAnnotation] !== undefined;
+  return selectors.flatMap((selector) => {
+    const [, group = ""] = text(dig(selector, "apiVersion")).split("/").reverse();
+    const info = catalog.resources.find((each) => each.group === group && each.kind === dig(selector, "kind"));
+    const isClusterScoped = info?.namespaced === false;
+    // A namespaced policy never selects a cluster-scoped object.
+    if (isClusterScoped && ownNamespace !== "") return [];
+    const namespace = isClusterScoped ? "" : ownNamespace || text(dig(selector, "namespace"));
+    return [
+      // A kind that is not served yet may later be any resource of its group.
+      { group, resource: info?.resource ?? "*", namespace, name: text(dig(selector, "name")) },
+      ...(takesAlong && !isClusterScoped ? dependencies : []).map((resource) => (
+        { group: "", resource, namespace, name: "" }
+      )),
+    ];
+  });
+}
+
+/** A PropagationPolicy takes templates from a ClusterPropagationPolicy only if its last author may change those. */
+function limitPreemption(
+  { authorizer }: AdmissionNeeds,
+  { info, object, old }: Admission,
+  context: WriteContext,
+): void {
+  if (info.kind !== "PropagationPolicy" || object === null) return;
+  const metadata = object.metadata ??= {};
+  const { [limitedPreemptionAnnotation]: _, ...annotations } = metadata.annotations ?? {};
+  const isEdited = old === null || !equalJson(dig(object, "spec"), dig(old, "spec"));
+  const isLimited = isEdited
+    ? dig(object, "spec", "preemption") === "Always" &&
+      !authorizer.decide(context.user, attributesOn("update", clusterPolicies, "", "")).allowed
+    : old.metadata?.annotations?.[limitedPreemptionAnnotation] !== undefined;
+  if (isLimited) metadata.annotations = { ...annotations, [limitedPreemptionAnnotation]: "true" };
+  else if (metadata.annotations !== undefined) metadata.annotations = annotations;
+  if (isLimited && isEdited) {
+    context.warnings.push("this policy preempts no ClusterPropagationPolicy, because you may not update those");
+  }
+}

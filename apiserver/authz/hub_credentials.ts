@@ -1,0 +1,37 @@
+/**
+ * On a federation's hub, only a user who may update Clusters reaches the members' credentials. That right is no greater: it lets
+ * its holder send a member's token to another address.
+ */
+import { credentialsNamespace } from "../../api/federation.ts";
+import { type Attributes, attributesOn, type Decision } from "./attributes.ts";
+
+/** The accounts and tokens of `kube-system` are guarded too, because some controllers' roles read every Secret. */
+const guardedNamespaces = [credentialsNamespace, "kube-system"];
+
+export const credentialsRight: Attributes = attributesOn(
+  "update",
+  { group: "cluster.karmada.io", resource: "clusters" },
+  "",
+  "",
+);
+
+export const credentialsRefusal: Decision = {
+  allowed: false,
+  reason: "on a federation's hub this also needs the right to update clusters.cluster.karmada.io",
+};
+
+export function reachesCredentials(it: Attributes): boolean {
+  if (it.kind !== "resource" || it.group !== "" || !guardedNamespaces.includes(it.namespace)) return false;
+  return it.resource === "secrets" ||
+    (it.resource === "serviceaccounts" && (it.verb === "impersonate" || it.subresource === "token"));
+}
+
+export function isForAllSecrets(it: Attributes): boolean {
+  return it.kind === "resource" && it.group === "" && it.resource === "secrets" && it.namespace === "";
+}
+
+/** Narrows a request for the Secrets of all namespaces. The client's selector comes last, where it cannot escape a comma. */
+export function leaveOutCredentials(query: URLSearchParams): void {
+  const terms = [...guardedNamespaces.map((name) => `metadata.namespace!=${name}`), query.get("fieldSelector") ?? ""];
+  query.set("fieldSelector", terms.filter((term) => term !== "").join(","));
+}
