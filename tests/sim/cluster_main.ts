@@ -2,11 +2,12 @@
  * `deno task sim --cluster --seeds N [--from S]` runs N seeds of the whole cluster, `--controllers` of the controllers under
  * faults, `--bad-objects` of a cluster that holds invalid objects, `--cluster --operations` of one that is scaled, joined and
  * upgraded, `--cluster --machines` of one that loses whole machines, `--cluster --federation` of a hub and three members;
- * `--seed S` runs one with its log.
+ * `--cluster --federation --users` of one whose users delete, orphan and edit at random; `--seed S` runs one with its log.
  */
 import { BadObjectsFailure, runBadObjectsSeed } from "./bad_objects/run.ts";
 import { ClusterFailure, runClusterSeed } from "./cluster_run.ts";
 import { runFederationSeed } from "./federation/run.ts";
+import { runUsersSeed } from "./federation/users_run.ts";
 import { runMachinesSeed } from "./machines_run.ts";
 import { runOperationsSeed } from "./operations_run.ts";
 import { ControllersFailure, runControllersSeed } from "./controllers/run.ts";
@@ -22,7 +23,11 @@ function parse(args: readonly string[]): Arguments {
   const named = new Map<string, number>();
   for (let i = 0; i < args.length; i++) {
     const [name = "", inline] = (args[i] ?? "").split("=");
-    if (["--cluster", "--controllers", "--bad-objects", "--operations", "--machines", "--federation"].includes(name)) {
+    if (
+      ["--cluster", "--controllers", "--bad-objects", "--operations", "--machines", "--federation", "--users"].includes(
+        name,
+      )
+    ) {
       continue;
     }
     if (!["--seeds", "--from", "--seed"].includes(name)) throw new RangeError(`Unknown argument: ${args[i]}`);
@@ -40,6 +45,8 @@ function parse(args: readonly string[]): Arguments {
       ? runOperationsSeed
       : args.includes("--machines")
       ? runMachinesSeed
+      : args.includes("--users")
+      ? runUsersSeed
       : args.includes("--federation")
       ? runFederationSeed
       : runClusterSeed,

@@ -1,0 +1,39 @@
+/** Hubs that are wrong on purpose: the proof that the users' world checks. */
+import { DeletionIntents } from "../../../federation/deletion_intent.ts";
+import { Inventory } from "../../../federation/inventory.ts";
+import { MemberObjects } from "../../../federation/member_objects.ts";
+
+interface PlantedFault {
+  readonly name: string;
+  readonly symptom: RegExp;
+  plant(): Disposable;
+}
+
+function replace<T, K extends keyof T>(prototype: T, method: K, wrong: T[K]): Disposable {
+  const right = prototype[method];
+  prototype[method] = wrong;
+  return { [Symbol.dispose]: () => void (prototype[method] = right) };
+}
+
+export const plantedFaults: readonly PlantedFault[] = [
+  {
+    name: "empties an orphaned namespace or CRD",
+    symptom: /was deleted from/,
+    plant: () => replace(DeletionIntents.prototype, "containerRemovals", async () => []),
+  },
+  {
+    name: "deletes a namespace or a CRD without looking into it",
+    symptom: /was deleted from/,
+    plant: () => replace(Inventory.prototype, "dependentOf", async () => undefined),
+  },
+  {
+    name: "deletes a dependency because no binding lists it",
+    symptom: /ConfigMap shop\/settings was deleted from/,
+    plant: () => replace(Inventory.prototype, "userOf", async () => undefined),
+  },
+  {
+    name: "overwrites what others manage",
+    symptom: /was written in/,
+    plant: () => replace(MemberObjects.prototype, "conflictWith", async () => undefined),
+  },
+];

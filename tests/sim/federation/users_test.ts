@@ -1,0 +1,19 @@
+import { deepEqual, ok, rejects } from "node:assert/strict";
+import { plantedFaults } from "./planted_faults.ts";
+import { runUsersSeed } from "./users_run.ts";
+
+Deno.test("nothing disappears from a member unasked while users delete, orphan and edit; the same seed does the same", async () => {
+  const report = await runUsersSeed(3);
+  ok(report.deletions > 0);
+  deepEqual(await runUsersSeed(3), report);
+});
+
+for (const { name, plant, symptom } of plantedFaults) {
+  Deno.test(`the users' world catches a hub that ${name}`, async () => {
+    using _fault = plant();
+    // The first seeds catch it today. The others are there for a change of the code that shifts the timing.
+    await rejects(async () => {
+      for (let seed = 1; seed <= 40; seed++) await runUsersSeed(seed);
+    }, symptom);
+  });
+}
