@@ -36,7 +36,8 @@ const referring: Readonly<Record<string, string>> = {
 };
 
 /**
- * What a pod refers to that only the API has, in upstream's words; null: it can do without. Static pods must.
+ * Names the kind of API object that a pod refers to, in upstream's words, or returns null. A static pod may refer to
+ * none.
  * @see HasAPIObjectReference of kubernetes/pkg/api/pod
  */
 export function apiObjectReference({ spec }: Readonly<Pod>): string | null {

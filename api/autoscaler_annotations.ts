@@ -1,7 +1,7 @@
 /**
- * What autoscaling/v1 writes of an autoscaler into annotations, as Go would write it: the order of the fields, zero
- * quantities where a field has no other nothing, and the rules' names without JSON tags. What is read may be anything;
- * its types are for the reader to check.
+ * This module converts the fields that autoscaling/v1 keeps in annotations. It writes them as Go would: in the order of
+ * the fields, with zero quantities where a field cannot be omitted, and with the rules' names without JSON tags.
+ * Annotations may hold anything, so the reader checks their types.
  * @see kubernetes staging/src/k8s.io/api/autoscaling/v1/types.go, pkg/apis/autoscaling/types.go
  */
 import type {
@@ -106,8 +106,8 @@ export function newMetric(metric: Json): Written {
 }
 
 /**
- * Of an average alone the annotation has a value of 0, because the field cannot be empty. Upstream takes it for a value,
- * and then refuses the autoscaler when it is written through autoscaling/v1.
+ * For a target with only an average, the annotation has a value of 0, because that field cannot be empty. Upstream
+ * takes it for a value, and then refuses the autoscaler when it is written through autoscaling/v1.
  */
 function objectTarget(value: unknown, averageValue: unknown): Written {
   if (!isSet(averageValue)) return { type: "Value", value: value ?? zero };

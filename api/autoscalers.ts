@@ -30,7 +30,7 @@ import type {
 import { isRecord } from "./json_value.ts";
 import type { ObjectMeta } from "./meta.ts";
 
-/** What an autoscaler without metrics holds, percent of the requested CPU. */
+/** An autoscaler without metrics targets this percentage of the requested CPU. */
 export const defaultCpuPercent = 80;
 
 const v2 = "io.k8s.api.autoscaling.v2.";
@@ -60,7 +60,7 @@ export function storedAutoscaler(scaler: Readonly<HorizontalPodAutoscaler>): V2H
     apiVersion: "autoscaling/v2",
     kind: "HorizontalPodAutoscaler",
     ...withAnnotations(metadata, {}),
-    // What is missing is for validation to find.
+    // Validation reports any missing field.
     spec: {
       ...common as HorizontalPodAutoscalerSpec,
       metrics: metrics.length > 0 ? metrics : [cpuMetric(defaultCpuPercent)],
@@ -86,7 +86,7 @@ export function firstVersionAutoscaler(scaler: Readonly<V2HorizontalPodAutoscale
     apiVersion: "autoscaling/v1",
     kind: "HorizontalPodAutoscaler",
     ...withAnnotations(metadata, added),
-    // What is missing is for validation to find.
+    // Validation reports any missing field.
     spec: {
       ...common as V2HorizontalPodAutoscalerSpec,
       ...(percent === undefined ? {} : { targetCPUUtilizationPercentage: percent }),

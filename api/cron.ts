@@ -127,7 +127,7 @@ interface Wall {
   readonly weekday: number;
 }
 
-/** What a clock on the wall shows at an instant. */
+/** Returns a function that gives the local date and time of an instant in the time zone. */
 function wallClock(timeZone: string): (atMs: number) => Wall {
   const read = (date: Date): Wall => ({
     minute: date.getUTCMinutes(),

@@ -1,4 +1,4 @@
-/** What controllers and kubelets agree on about the volumes of CSI drivers. */
+/** This module has the conventions that controllers and kubelets share for the volumes of CSI drivers. */
 import type { PersistentVolumeClaim, PersistentVolumeClaimCondition, PersistentVolumeSpec } from "./gen/types.ts";
 import { formatTime } from "./time.ts";
 

@@ -1,4 +1,7 @@
-/** What Kubernetes 1.36 has off by default, and `up --feature-gates` switches on. A gate brings its API with it. */
+/**
+ * These gates are off by default in Kubernetes 1.36, and `up --feature-gates` switches them on. A gate brings its API
+ * with it.
+ */
 export const featureGates = [
   "ClusterTrustBundle",
   "ClusterTrustBundleProjection",

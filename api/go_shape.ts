@@ -1,4 +1,7 @@
-/** What Go's structures say and the schema tables do not: how a field is written, which `any` is a union. */
+/**
+ * This module has the facts of Go's structures that the schema tables lack: how a field is written, and which `any` is
+ * a union.
+ */
 import { goFields } from "./go_fields.ts";
 import { type FieldSchema, findSchema } from "./schema.ts";
 

@@ -185,7 +185,7 @@ class Parser {
   }
 }
 
-/** What is wrong with a requirement's values for its operator. @param path the values' path, e.g. `values` */
+/** Checks that a requirement's values fit its operator. @param path the values' path, e.g. `values` */
 function requirementErrors(requirement: Requirement, path: string): FieldError[] {
   const { key, operator, values } = requirement;
   const errors: FieldError[] = [];

@@ -1,6 +1,6 @@
 /**
- * What names, label keys and values, ports and environment variables may look like. Every function returns what is
- * wrong in Kubernetes's own words, an empty list when nothing is.
+ * This module validates names, label keys and values, ports and environment variables. Every function returns the
+ * problems in Kubernetes's own words, or an empty list.
  */
 import { parseIpMixed, parseIpv4 } from "../base/ip.ts";
 import { byteLength } from "./go_text.ts";

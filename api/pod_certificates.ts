@@ -1,4 +1,7 @@
-/** What kubelets, signers and the API agree on about trust bundles (KEP-3257) and pods' certificates (KEP-4317). */
+/**
+ * This module has the conventions that kubelets, signers and the API share for trust bundles (KEP-3257) and pods'
+ * certificates (KEP-4317).
+ */
 import { emptyBytes } from "../base/bytes.ts";
 import { decodeBase64 } from "../base/base64.ts";
 import type { Pod, V1beta1PodCertificateRequest } from "./gen/types.ts";
@@ -6,10 +9,10 @@ import { writePem } from "../base/pem.ts";
 
 export const keyTypes: readonly string[] = ["RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"];
 
-/** Of a certificate, in seconds. */
+/** The lifetimes of a pod's certificate, in seconds. */
 export const lifetime = { least: 3_600, usual: 86_400, most: 91 * 86_400 } as const;
 
-/** What the names of a signer's bundles begin with. */
+/** Returns the prefix that the names of a signer's bundles must have. */
 export function bundlePrefix(signerName: string): string {
   return `${signerName.replaceAll("/", ":")}:`;
 }

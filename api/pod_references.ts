@@ -3,7 +3,7 @@ import type { KubeObject } from "./meta.ts";
 
 type Named = "configmaps" | "secrets" | "persistentvolumeclaims" | "resourceclaims";
 
-/** What a pod names in its own namespace, by resource. */
+/** For each resource, a function that lists the objects which a pod names in its own namespace. */
 export const podReferences: Readonly<Record<Named, (pod: KubeObject) => string[]>> = {
   configmaps: (pod) => [
     ...volumesOf(pod).map((volume) => text(dig(volume, "configMap", "name"))),

@@ -17,9 +17,10 @@ import { addQuantities, compareQuantities, parseQuantity, type Quantity } from "
 type ResourceMap = Map<string, Quantity>;
 
 /**
- * What a pod asks a node for, by resource: the larger of its init phase and its containers, plus overhead. Sidecars
- * (init containers that restart always) count beside the containers, and beside every init container after them.
- * Pod-level cpu, memory and huge pages replace the sum. @see KEP-753 and the scheduler's PodRequests
+ * Returns a pod's effective requests by resource: the larger of its init phase and its containers, plus overhead.
+ * Sidecars (init containers that restart always) count beside the containers, and beside every init container after
+ * them. Pod-level cpu, memory and huge pages replace the sum.
+ * @see KEP-753 and the scheduler's PodRequests
  */
 export function podRequests(pod: Pod): Map<string, Quantity> {
   const spec = pod.spec;
@@ -208,7 +209,7 @@ export function sortedJson(value: unknown): string {
   return `{${parts.join(",")}}`;
 }
 
-/** Of pods that kubelets make of files: what a pod in the API mirrors, where its kubelet has it from, since when. */
+/** These annotations mark static pods: the pod that a mirror stands for, where its kubelet read it, and when. */
 export const mirrorAnnotation = "kubernetes.io/config.mirror";
 export const sourceAnnotation = "kubernetes.io/config.source";
 export const configHashAnnotation = "kubernetes.io/config.hash";

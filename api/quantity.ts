@@ -175,7 +175,7 @@ function formatBinary(value: bigint): string {
   return `${mantissa}${binaryNames[power]}`;
 }
 
-/** What upstream's server would store for this text. @throws QuantityError */
+/** Returns the canonical form that upstream's server would store for this text. @throws QuantityError */
 export function canonicalQuantity(text: string): string {
   return formatQuantity(parseQuantity(text));
 }

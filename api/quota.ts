@@ -1,6 +1,6 @@
 /**
- * What objects count as in a ResourceQuota. The admission that refuses and the controller that recounts must agree, so
- * both read it here. Pure; quantities in what they are handed must be valid.
+ * This module computes the usage that objects count as in a ResourceQuota. Admission and the quota controller must
+ * agree, so both use it. The quantities in its arguments must be valid.
  * @see kubernetes pkg/quota/v1/evaluator/core
  */
 import type {
@@ -20,7 +20,7 @@ import { parseTime } from "./time.ts";
 
 export type Amounts = ReadonlyMap<string, Quantity>;
 
-/** What one object uses, by the names that quotas have for it. @param now ms since the epoch */
+/** Returns the usage of one object, under the names that quotas use. @param now ms since the epoch */
 export function usageOf(info: ResourceInfo, object: Readonly<KubeObject>, now: number): Amounts {
   const used = new Map<string, Quantity>([[countName(info), one]]);
   switch (info) {
@@ -188,7 +188,10 @@ const mustBeSaid: ReadonlySet<string> = new Set([
   "requests.memory",
 ]);
 
-/** What the pod's containers should say and do not, in upstream's words; "" for nothing. @param names what is limited */
+/**
+ * Lists the requests and limits that the pod's containers must specify and do not, in upstream's words, or returns "".
+ * @param names what is limited
+ */
 export function unsaidText(pod: Readonly<Pod>, names: readonly string[]): string {
   const containers = [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []];
   const parts = names.filter((name) => mustBeSaid.has(name)).sort().flatMap((name) => {

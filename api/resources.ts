@@ -57,7 +57,7 @@ function packageOf(group: string): string {
   }
 }
 
-/** What is defined below, in its order. */
+/** The resources that are defined below, in their order. */
 const known: ResourceInfo[] = [];
 
 /** Describes a built-in resource, whose plural follows from its kind. */
@@ -330,13 +330,13 @@ export const reviews: readonly ResourceInfo[] = [
 /** Every resource that has a path, in discovery order. */
 export const served: readonly ResourceInfo[] = withReviews(resources);
 
-/** What is stored and the questions, which discovery has before autoscaling. */
+/** Adds the review resources to the stored ones. Discovery lists them before autoscaling. */
 export function withReviews(stored: readonly ResourceInfo[]): ResourceInfo[] {
   const before = stored.findIndex(({ group }) => group === "autoscaling");
   return before < 0 ? [...stored, ...reviews] : stored.toSpliced(before, 0, ...reviews);
 }
 
-/** Of every stored resource one version, the one that discovery prefers: what counts or deletes goes over these. */
+/** The preferred version of every stored resource. Code that counts or deletes all objects iterates over these. */
 export const preferred: readonly ResourceInfo[] = resources.filter((info) => info !== firstHorizontalPodAutoscalers);
 
 /** Whether it is a question that is answered rather than an object that is kept. */

@@ -1,7 +1,10 @@
 import { invariant } from "../base/assert.ts";
 import { schemaTable } from "./gen/schemas.ts";
 
-/** What a field holds. `bytes` is base64 text, `time` RFC 3339 seconds, `microtime` six digits, `any` opaque JSON. */
+/**
+ * The kinds of scalar fields. `bytes` is base64 text, `time` RFC 3339 in seconds, `microtime` has six digits, and `any`
+ * is opaque JSON.
+ */
 export type ScalarKind =
   | "string"
   | "bool"
@@ -111,7 +114,7 @@ export function typeAt(type: string, ...path: readonly string[]): TypeSchema | u
   return schema;
 }
 
-/** What is left of a type when all its lists and maps are opened. */
+/** Returns the innermost element type of nested lists and maps. */
 export function elementType(type: FieldType): FieldType {
   let inner = type;
   while (inner.kind === "list" || inner.kind === "map") inner = inner.of;

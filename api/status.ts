@@ -99,7 +99,7 @@ export function failure(reason: StatusReason, message: string, details?: StatusD
   return status;
 }
 
-/** What a DELETE answers when the object is gone. */
+/** Builds the response to a DELETE that has removed the object. */
 export function deletedStatus(of: GroupResource, name: string, uid: string): Status {
   return {
     kind: "Status",

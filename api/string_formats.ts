@@ -6,7 +6,7 @@ const uuid = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$
 const channel = String.raw`\s*(?:0|[1-9]\d?|1\d\d|2[0-4]\d|25[0-5])\s*`;
 const rgbColor = new RegExp(String.raw`^rgb\(${channel},${channel},${channel}\)$`);
 
-/** By name without dashes. None of them backtracks far. */
+/** The check of each format, by its name without dashes. None of them backtracks far. */
 const checks = new Map<string, (text: string) => boolean>([
   ["bsonobjectid", (text) => /^[0-9a-f]{24}$/i.test(text)],
   ["byte", (text) => text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text)],

@@ -56,7 +56,7 @@ export interface VerticalAutoscaler extends KubeObject {
 
 export interface HistogramCheckpoint {
   referenceTimestamp?: string | null;
-  /** By the bucket's number; the heaviest has 10,000. No schema checks them. */
+  /** The weight of each bucket, by its number; the heaviest has 10,000. No schema checks them. */
   bucketWeights?: Record<string, unknown>;
   totalWeight?: number;
 }

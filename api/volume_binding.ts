@@ -9,13 +9,13 @@ export const bindingMarks = {
   completed: "pv.kubernetes.io/bind-completed",
   byController: "pv.kubernetes.io/bound-by-controller",
   provisionedBy: "pv.kubernetes.io/provisioned-by",
-  /** Which provisioner is to make the volume; the second name is for old ones. */
+  /** These annotations name the provisioner that is to make the volume; the second is for old provisioners. */
   provisioner: ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"],
   /** Where the first pod of a claim will run, which waited for it. */
   selectedNode: "volume.kubernetes.io/selected-node",
 } as const;
 
-/** Who makes the volumes that are directories on one of the cluster's machines. */
+/** The provisioner of the volumes that are directories on one of the cluster's machines. */
 export const localProvisioner = "sauropod.dev/local";
 
 /**

@@ -169,7 +169,7 @@ Deno.test("applyConfig() shares a field on which all agree", () => {
   const shared = apply(managers, live, web({ replicas: 1 }));
   assert.equal(shared.kind, "applied");
   if (shared.kind !== "applied") return;
-  // What was shared stays when one of the two lets go.
+  // A shared field stays when one of its two managers drops it.
   const left = apply(shared.managers, live, web({}));
   assert.deepEqual(left.kind === "applied" && left.object, live);
 });

@@ -8,7 +8,7 @@ import { childType, itemKey } from "./walk.ts";
 /** Messages stay short whatever is sent. */
 const problemsMax = 100;
 
-/** What keeps `config` from being merged, in the words of upstream's structured-merge-diff. */
+/** Lists the problems that keep `config` from being merged, in the words of upstream's structured-merge-diff. */
 export function configProblems(config: unknown, type: ApplyType): string[] {
   const problems: string[] = [];
   check(config, type, "", (path, text) => void (problems.length < problemsMax && problems.push(`${path}: ${text}`)));

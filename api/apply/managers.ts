@@ -12,7 +12,7 @@ import {
   union,
 } from "./field_set.ts";
 
-/** Who owns which fields of an object: metadata.managedFields, decoded. */
+/** A decoded entry of metadata.managedFields: a manager and the fields that it owns. */
 export interface FieldManager {
   readonly manager: string;
   readonly operation: "Apply" | "Update";
@@ -115,7 +115,7 @@ export function conflictsOf(
   return conflicts.sort((a, b) => compareStrings(identifier(a.manager), identifier(b.manager)));
 }
 
-/** What upstream sorts by: the entry as JSON. */
+/** Returns the entry as JSON, which is the key that upstream sorts by. */
 function identifier(it: FieldManager): string {
   return JSON.stringify({ manager: it.manager, operation: it.operation, apiVersion: it.apiVersion });
 }

@@ -28,7 +28,7 @@ export function ownable(object: unknown): Json {
   return Object.keys(meta).length === 0 ? rest : { ...rest, metadata: meta };
 }
 
-/** Who writes, and when. */
+/** The manager that makes a write, and the write's time. */
 export interface Writer {
   readonly manager: string;
   readonly apiVersion: string;

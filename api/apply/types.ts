@@ -26,7 +26,7 @@ export type ApplyType =
 
 export interface ListKey {
   readonly name: string;
-  /** What stands for the key where an item leaves it out. */
+  /** The key's value for an item that leaves it out. */
   readonly default?: string | number;
 }
 

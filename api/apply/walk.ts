@@ -43,7 +43,10 @@ export function itemKey(type: ApplyType & { kind: "list" }, item: unknown): stri
   return `k:${jsonText(names)}`;
 }
 
-/** What an applied configuration claims: every leaf that it names, every item of a keyed list, every key of a map. */
+/**
+ * Returns the fields that an applied configuration claims: every leaf that it names, every item of a keyed list, and
+ * every key of a map.
+ */
 export function fieldSetOf(value: unknown, type: ApplyType): FieldSet {
   const set = emptySet();
   claim(set, value, type);
@@ -82,8 +85,8 @@ function childOf(node: FieldSet, key: string): FieldSet {
 }
 
 /**
- * What the creator of `value` owns, written down at once: {@linkcode compareValues} of `blank` with it, encoded. Creates
- * are the busiest of all writes, and this takes a fifth of the time.
+ * Returns the fields that the creator of `value` owns. It equals the encoded {@linkcode compareValues} of `blank` and
+ * `value`, but takes a fifth of the time, and creates are the most frequent writes.
  * @param blank what an empty object has in this place; undefined for nothing
  */
 export function createdFields(value: unknown, type: ApplyType, blank: unknown): FieldsV1 {
@@ -113,7 +116,7 @@ export interface Comparison {
   readonly removed: FieldSet;
 }
 
-/** Which paths differ between two values. Undefined: not there. */
+/** Finds the paths that differ between two values. Undefined stands for an absent value. */
 export function compareValues(before: unknown, after: unknown, type: ApplyType): Comparison {
   const comparison = { added: emptySet(), modified: emptySet(), removed: emptySet() };
   compare(comparison, [], before, after, type);

@@ -1,6 +1,9 @@
 import { BudgetError } from "./values.ts";
 
-/** What evaluation may still cost; shared by the rules of one object. Units are cel-go's: about one a step. */
+/**
+ * The remaining cost that evaluation may spend, shared by the rules of one object. Units are cel-go's: about one for
+ * each step.
+ */
 export class Budget {
   #left: number;
 

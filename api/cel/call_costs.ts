@@ -1,4 +1,4 @@
-/** What one call may cost at worst, by the figures of cel-go 0.26 and Kubernetes's library. */
+/** This module has the worst-case cost of each call, with the figures of cel-go 0.26 and Kubernetes's library. */
 import type { Overload } from "./signatures.ts";
 import type { Type } from "./types.ts";
 

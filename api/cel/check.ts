@@ -24,7 +24,7 @@ import {
 } from "./types.ts";
 import { moreGeneral, Unifier } from "./unify.ts";
 
-/** What an expression may name beside the library. */
+/** The variables, extensions and types that an expression may name beside the standard library. */
 export interface Environment {
   readonly variables: Readonly<Record<string, Type>>;
   /** `cel.bind` and `jsonpatch.escapeKey` exist only where they are listed. */

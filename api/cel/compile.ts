@@ -6,7 +6,7 @@ import { CelSyntaxError } from "./syntax_error.ts";
 import { dyn, type Type } from "./types.ts";
 import { CelError } from "./values.ts";
 
-/** What is known of an expression before it runs. */
+/** The result of checking an expression before it runs. */
 export interface Compilation {
   /** cel-go's report of syntax and type errors; undefined for a well-typed expression. */
   readonly issues?: string;

@@ -52,7 +52,7 @@ type Locals = (name: string) => Estimate | undefined;
 
 const [listCost, mapCost, messageCost] = [10, 30, 40];
 
-/** What a macro's expansion costs once, and for each item beside its body. */
+/** The cost of each macro's expansion: once, and for each item beside its body. */
 const loopCosts: Readonly<Record<string, readonly [once: number, each: number]>> = {
   all: [1, 3],
   exists: [1, 4],

@@ -28,7 +28,7 @@ import {
   type Value,
 } from "./values.ts";
 
-/** What names stand for. */
+/** Resolves the names of variables to their values. */
 export interface Scope {
   get(name: string): Value | undefined;
 }
@@ -106,7 +106,7 @@ class Evaluation {
     }
   }
 
-  /** Of a literal: one value, or none for an empty optional after `?`. */
+  /** Evaluates an item of a literal to one value, or to none for an empty optional after `?`. */
   #item(node: Node, scope: Scope): Value[] {
     if (node.op !== "unary" || node.name !== "?") return [this.run(node, scope)];
     return present(node.args.map((it) => this.run(it, scope)));

@@ -6,7 +6,7 @@ import { token } from "./messages.ts";
 export const optionalMark = "__optional__";
 
 export function rewriteLiterals(text: string): string {
-  /** What `?` becomes at the beginning of an item, for each open bracket. */
+  /** For each open bracket, the text that replaces a `?` at the beginning of an item. */
   const marks: string[] = [];
   let before = "";
   return text.replace(token, (piece) => {

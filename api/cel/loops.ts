@@ -7,7 +7,7 @@ import { BudgetError, CelError, compare, isList, isMap, type Key, type Value } f
 export interface Loop {
   readonly name: string;
   readonly variables: readonly string[];
-  /** Which items take part; undefined: all. */
+  /** The condition that selects items; undefined selects all. */
   readonly filter: Node | undefined;
   readonly body: Node;
 }

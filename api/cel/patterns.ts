@@ -7,7 +7,7 @@ export type Matcher = (text: string) => boolean;
 export interface Patterns {
   /** @throws PatternError */
   compile(pattern: string): Matcher;
-  /** What matches, in order; at most `max`, all when negative. @throws PatternError */
+  /** Returns the matches in order: at most `max`, or all if that is negative. @throws PatternError */
   findAll(pattern: string, text: string, max: number): string[];
 }
 

@@ -169,7 +169,7 @@ export function overloadsOf(name: string): readonly Overload[] | undefined {
   return parsed.get(name);
 }
 
-/** Those that an expression can call by name. */
+/** Returns the functions that an expression can call by name. */
 export function functionNames(): string[] {
   return [...declared.keys()].filter((name) => /^(_\.)?[a-z][\w.]*$/.test(name));
 }

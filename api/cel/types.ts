@@ -19,7 +19,9 @@ export function named(name: string, ...params: Type[]): Type {
 export const dyn = named("dyn");
 /** Like dyn, except that no loop can range over it. */
 export const any = named("any");
-/** Of an expression that has been reported: it fits everywhere, so that one mistake gives one message. */
+/**
+ * The type of an expression whose error has been reported. It fits everywhere, so that one mistake gives one message.
+ */
 export const invalidType = named("!error!");
 export const bool = named("bool");
 export const int = named("int");

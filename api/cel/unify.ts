@@ -11,7 +11,7 @@ const notNullable: ReadonlySet<string> = new Set(
 /** The type variables of one expression, and what they have been found to be. */
 export class Unifier {
   readonly #bound = new Map<Type, Type>();
-  /** What the current attempt has overwritten. */
+  /** The bindings that the current attempt has overwritten, so that it can be undone. */
   #trail: [variable: Type, before: Type | undefined][] = [];
 
   variable(): Type {

@@ -165,7 +165,7 @@ export type Value =
   | readonly Value[]
   | CelMap;
 
-/** What an expression failed of; the message is cel-go's. */
+/** The failure of an expression, with cel-go's message. */
 export class CelError extends Error {
   override readonly name = "CelError";
 }

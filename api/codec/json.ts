@@ -67,7 +67,7 @@ export function jsonText(value: unknown, indent?: number): string {
   }
 }
 
-/** Of ECMAScript 2026, which the type library does not know. */
+/** `JSON.rawJSON` belongs to ECMAScript 2026, which the type library does not know. */
 const { rawJSON } = JSON as typeof JSON & { rawJSON(text: string): unknown };
 
 /** Counts the colons outside strings, bounds the nesting, and looks for digits that a double may not hold. */

@@ -22,12 +22,14 @@ export const mediaTypes = {
   msgpack: "application/vnd.msgpack",
 } as const;
 
-/** What a 415 lists: what upstream reads, in its order. */
+/** A 415 response lists these media types, in upstream's order. */
 const readable = [mediaTypes.json, mediaTypes.yaml, "application/vnd.kubernetes.protobuf"];
 
 export interface DecodeOptions {
   readonly fieldValidation: FieldValidation;
-  /** What the object must be. Missing apiVersion and kind are filled in from it. By default: the type's own. */
+  /**
+   * The kind that the object must have, by default the type's own. A missing apiVersion or kind is filled in from it.
+   */
   readonly expect?: GroupVersionKind;
 }
 

@@ -146,7 +146,7 @@ function decodeMap(value: unknown, type: FieldType & { kind: "map" }, walk: Walk
   return object;
 }
 
-/** What null means inside a list or map: Go's zero value. */
+/** Returns Go's zero value of a type, which is the meaning of null inside a list or map. */
 function zeroValue(type: FieldType): unknown {
   switch (type.kind) {
     case "string":

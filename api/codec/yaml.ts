@@ -14,7 +14,7 @@ export interface ParsedYaml {
   readonly duplicates: readonly string[];
 }
 
-/** What YAML 1.1 has beyond JSON's values, and numbers in base 60, which Go's reader does not know. */
+/** These tags of YAML 1.1 have no JSON value. Go's reader knows neither them nor numbers in base 60. */
 const foreignTags = new Set(["timestamp", "binary", "set", "omap", "pairs"].map((tag) => `tag:yaml.org,2002:${tag}`));
 
 /** @throws YamlSyntaxError */

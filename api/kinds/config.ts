@@ -1,4 +1,4 @@
-/** What programs are configured with: ConfigMaps and Secrets. */
+/** This module defines ConfigMaps and Secrets. */
 import { fromUtf8, toLatin1, utf8 } from "../../base/bytes.ts";
 import { base64Length, decodeBase64, encodeBase64 } from "../../base/base64.ts";
 import { type FieldError, forbidden, invalid, required, tooLong } from "../field_errors.ts";
@@ -115,7 +115,7 @@ function validateSecret(secret: Secret): FieldError[] {
   return [...errors, ...validateType(secret, data)];
 }
 
-/** What each type of Secret must hold. Types that are not listed hold anything. */
+/** Checks the keys that each type of Secret must hold. Types that are not listed may hold anything. */
 function validateType(secret: Secret, data: Readonly<Record<string, string>>): FieldError[] {
   switch (secret.type) {
     case "kubernetes.io/service-account-token": {

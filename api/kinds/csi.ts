@@ -1,4 +1,4 @@
-/** What storage drivers say of themselves, and what they are told. */
+/** This module defines the kinds of CSI: drivers, their nodes, capacities and attachments. */
 import type { CSIDriver, CSINode, CSIStorageCapacity, VolumeAttachment } from "../gen/types.ts";
 import { dig, equalJson, items, record, text, texts } from "../json_value.ts";
 import { csiDrivers, csiNodes, csiStorageCapacities, volumeAttachments } from "../resources.ts";

@@ -1,4 +1,4 @@
-/** What the examples of several kinds are made of. */
+/** The examples of several kinds share these parts. */
 
 export const selector = { matchLabels: { a: "b" } } as const;
 

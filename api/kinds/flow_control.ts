@@ -1,4 +1,4 @@
-/** Which requests wait for which, and how many go at once. */
+/** This module defines the kinds of API Priority and Fairness. */
 import type { FlowSchema, PriorityLevelConfiguration } from "../gen/types.ts";
 import { dig, items, record, text, whole } from "../json_value.ts";
 import { flowSchemas, priorityLevelConfigurations } from "../resources.ts";

@@ -14,7 +14,7 @@ const behind: Readonly<Record<FeatureGate, readonly Kind[]>> = {
   StorageVersionMigrator: [storageVersionMigration],
 };
 
-/** What is served with these gates on. */
+/** Returns the kinds that are served with these gates on. */
 export function kindsWith(gates: readonly FeatureGate[] = []): Kind[] {
   return [...kinds, ...new Set(gates.flatMap((gate) => behind[gate]))];
 }

@@ -43,7 +43,7 @@ export const firstHorizontalPodAutoscaler = defineKind<HorizontalPodAutoscaler>(
 
 const targetsMax = 2;
 
-/** What is measured against what is wanted, `cpu: 30%/80%`. */
+/** Formats the current and the target value of each metric, such as `cpu: 30%/80%`. */
 function targets(autoscaler: Json): string {
   const specs = items(dig(autoscaler, "spec", "metrics")).map(record);
   if (specs.length === 0) return "<none>";

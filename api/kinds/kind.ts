@@ -14,7 +14,9 @@ export interface Kind {
   readonly example: Readonly<Record<string, unknown>>;
   readonly rules: Rules;
   readonly printer: Printer;
-  /** What field selectors may ask for beside name and namespace: all of it, whatever the object says. */
+  /**
+   * Returns every field that selectors may ask for beside name and namespace, also those that the object leaves out.
+   */
   fields(object: KubeObject): Readonly<Record<string, string>>;
   /** PUT to a name that does not exist creates the object. */
   readonly createsOnUpdate: boolean;
@@ -46,7 +48,7 @@ export interface OtherFace {
 /** A kind as its file says it: what is left out is as it is for most. `T` is what the schema makes of the objects. */
 export interface KindDefinition<T extends KubeObject> {
   readonly example?: Readonly<Record<string, unknown>>;
-  /** What to add to the rules that follow from the schema, or rules in their place. */
+  /** Additions to the rules that follow from the schema, or complete rules in their place. */
   readonly rules?: SchemaRuleOptions<T> | Rules<T>;
   readonly printer?: Printer;
   readonly fields?: Kind["fields"];

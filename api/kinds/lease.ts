@@ -10,7 +10,7 @@ import { defineKind } from "./kind.ts";
 
 const metaRule = { namespaced: true, name: nameRules.subdomain, anyFinalizer: true } as const;
 
-/** Who leads, and until when. */
+/** A Lease records who leads, and until when. */
 export const lease = defineKind<Lease>(leases, {
   rules: {
     ...metadataRules(metaRule),

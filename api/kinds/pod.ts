@@ -9,7 +9,7 @@ import { template } from "./examples.ts";
 import { podWarnings } from "../warnings/pod.ts";
 import { defineKind } from "./kind.ts";
 
-/** Its rules fill files of their own, from `api/rules/pod.ts` on. */
+/** A Pod's rules have files of their own, beginning with `api/rules/pod.ts`. */
 export const pod = defineKind<Pod>(pods, {
   example: { spec: template.spec },
   warnings: podWarnings,

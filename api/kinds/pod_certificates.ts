@@ -1,4 +1,4 @@
-/** What needs X.509 to be checked is in apiserver/admission/pod_certificates.ts. */
+/** The checks that need X.509 are in apiserver/admission/pod_certificates.ts. */
 import { base64Length } from "../../base/base64.ts";
 import { type FieldError, forbidden, invalid, required, tooLong } from "../field_errors.ts";
 import type { V1beta1ClusterTrustBundle, V1beta1PodCertificateRequest } from "../gen/types.ts";

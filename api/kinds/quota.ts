@@ -1,4 +1,4 @@
-/** What a namespace may use: LimitRanges for each object, ResourceQuotas for all together. */
+/** This module defines a namespace's limits: LimitRanges for each object, and ResourceQuotas for all together. */
 import { invalid } from "../field_errors.ts";
 import type { LimitRange, ResourceQuota } from "../gen/types.ts";
 import { dig, record } from "../json_value.ts";

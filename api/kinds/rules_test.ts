@@ -16,7 +16,7 @@ import * as resources from "../resources.ts";
 const context: RuleContext = { now: 1_700_000_000_000, allowLoopbackEndpoints: false };
 type Json = Record<string, unknown>;
 
-/** What the server would have after decoding, defaulting and preparing. */
+/** Returns the object as the server would have it after decoding, defaulting and preparing. */
 function made(info: resources.ResourceInfo, object: Json): KubeObject {
   const body = utf8(JSON.stringify(object));
   const decoded = decode<KubeObject>(body, "application/json", info.type, { fieldValidation: "Strict" }).object;

@@ -7,7 +7,7 @@ import { columns } from "../table/columns.ts";
 import { serviceWarnings } from "../warnings/service.ts";
 import { defineKind } from "./kind.ts";
 
-/** Its rules are in `api/rules/service.ts`; the apiserver gives out addresses and node ports. */
+/** A Service's rules are in `api/rules/service.ts`. The apiserver allocates its addresses and node ports. */
 export const service = defineKind<Service>(services, {
   example: { spec: { ports: [{ port: 80 }] } },
   warnings: serviceWarnings,

@@ -20,7 +20,7 @@ export const serviceAccount = defineKind<ServiceAccount>(serviceAccounts, {
   returnsDeleted: true,
 });
 
-/** Of a reference to a Secret only the name is stored. */
+/** Reduces each reference to a Secret to its name, which is all that is stored. */
 function keepSecretNames(account: ServiceAccount): void {
   if (account.secrets !== undefined) {
     account.secrets = account.secrets.map(({ name }) => name === undefined ? {} : { name });

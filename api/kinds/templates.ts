@@ -1,4 +1,4 @@
-/** What workloads are made from, kept for itself. */
+/** This module defines the kinds that store a workload's template as an object of its own. */
 import { required } from "../field_errors.ts";
 import type { ControllerRevision, PodTemplate } from "../gen/types.ts";
 import { dig, isRecord, items, record, text, whole } from "../json_value.ts";

@@ -174,7 +174,7 @@ const celKeywords = new Set(
     "void while").split(" "),
 );
 
-/** What validating and mutating policies have in common. */
+/** Validates the fields that validating and mutating policies share. */
 function validatePolicySpec(spec: Omit<MutatingAdmissionPolicySpec, "mutations">): FieldError[] {
   const { matchConstraints: match, paramKind } = spec;
   return [
@@ -287,7 +287,7 @@ function validateParamRef({ name, selector, parameterNotFoundAction: action }: P
   ];
 }
 
-/** Of either kind of policy. */
+/** Validates the binding of either kind of policy. */
 export function validateBinding({ spec }: ValidatingAdmissionPolicyBinding): FieldError[] {
   return [
     ...requiredAt(spec?.policyName, "spec.policyName", subdomainAt),

@@ -1,4 +1,7 @@
-/** What an autoscaler goes by, and what it refers to. @see kubernetes pkg/apis/autoscaling/validation */
+/**
+ * This module validates an autoscaler's metrics and its object references.
+ * @see kubernetes pkg/apis/autoscaling/validation
+ */
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { V2CrossVersionObjectReference, V2MetricIdentifier, V2MetricSpec, V2MetricTarget } from "../gen/types.ts";
 import { parseQuantity } from "../quantity.ts";
@@ -144,7 +147,7 @@ function positive(quantity: string, path: string): FieldError[] {
   return parseQuantity(quantity).nanos > 0n ? [] : [invalid(path, quantity, "must be positive")];
 }
 
-/** What an apiVersion must be: anything, one that can be read, one of a group. */
+/** The check on an apiVersion: none, that it can be parsed, or that it has a group. */
 export type VersionCheck = "none" | "readable" | "grouped";
 
 export type Reference = Partial<V2CrossVersionObjectReference> | undefined;

@@ -203,7 +203,7 @@ function validateResizePolicy(
   return errors;
 }
 
-/** What is checked in pods alone: templates with such images exist. @param path of the list */
+/** Images are checked in pods alone, because templates with such images exist. @param path of the list */
 export function validateImages(containers: readonly Container[] | undefined, path: string): FieldError[] {
   return (containers ?? []).flatMap((container, i) => {
     const image = container.image ?? "";

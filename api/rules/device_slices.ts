@@ -77,7 +77,10 @@ export function validateSliceUpdate({ spec }: ResourceSlice, { spec: old }: Reso
 
 type NodeSelection = Pick<ResourceSliceSpec, "nodeName" | "nodeSelector" | "allNodes" | "perDeviceNodeSelection">;
 
-/** Which of the ways to name nodes are used, and what is wrong with each. @param emptyName the complaint about "" */
+/**
+ * Finds the ways of selecting nodes that an object uses, and the errors of each.
+ * @param emptyName the complaint about ""
+ */
 function readNodeSelection(
   holder: NodeSelection,
   path: string,

@@ -1,4 +1,7 @@
-/** What DeviceClasses, ResourceClaims and ResourceSlices have in common. The apiserver compiles their CEL. */
+/**
+ * This module has the rules that DeviceClasses, ResourceClaims and ResourceSlices share. The apiserver compiles their
+ * CEL.
+ */
 import { duplicate, type FieldError, invalid, required } from "../field_errors.ts";
 import type { DeviceClass, DeviceSelector, OpaqueDeviceConfiguration } from "../gen/types.ts";
 import { isRecord } from "../json_value.ts";
@@ -7,7 +10,7 @@ import { each, eachItem, maxBytes, maxItems, qualifiedAt, repeats, requiredAt } 
 import { isExtendedResource } from "./resource_lists.ts";
 import { csiDriverNameAt } from "./volume_sources.ts";
 
-/** Of most lists in these kinds. */
+/** The length limit of most lists in these kinds. */
 export const itemsMax = 32;
 export const textBytesMax = 10 * 1024;
 

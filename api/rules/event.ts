@@ -43,7 +43,7 @@ const fixed = [
   "reportingInstance",
 ] as const;
 
-/** Of events.k8s.io, which leaves nothing to older clients. */
+/** Validates an Event of events.k8s.io, which makes no allowance for older clients. */
 export function validateNewEvent(event: CoreV1Event, old: CoreV1Event | undefined): FieldError[] {
   const { series, type = "" } = event;
   const errors = validateEvent(event, "reportingController");

@@ -4,7 +4,10 @@ import type { KubeObject } from "../meta.ts";
 import { clusterTrustBundles, podCertificateRequests, podGroups, type ResourceInfo } from "../resources.ts";
 import { TypeWalk } from "./type_walk.ts";
 
-/** By type and field; the resource, where `up --feature-gates` can switch the field on by serving that. */
+/**
+ * The gated fields of each type. The value is the resource whose gate in `up --feature-gates` also enables the field,
+ * if there is one.
+ */
 const gated: ReadonlyMap<string, Readonly<Record<string, ResourceInfo | null>>> = new Map(
   Object.entries({
     "apps.v1.RollingUpdateStatefulSetStrategy": { maxUnavailable: null },

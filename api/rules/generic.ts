@@ -1,4 +1,4 @@
-/** What kinds without rules of their own on some path do there. */
+/** This module has the default rules for kinds that define none of their own for an operation. */
 import { type FieldError, fieldErrorText } from "../field_errors.ts";
 import { clone, equalJson } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";

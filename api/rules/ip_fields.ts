@@ -3,7 +3,7 @@ import { cidrText, ipText, type IpValue, isIn, masked, parseCidr, parseIp } from
 import { type FieldError, invalid } from "../field_errors.ts";
 import { quote } from "../go_text.ts";
 
-/** What Go's lenient parser makes of an address, and what the strict rules have against its spelling. */
+/** Parses an address as Go's lenient parser does, and names the flaw that the strict rules find in its spelling. */
 function readIp(text: string): { ip: IpValue; flaw?: "zeros" | "mapped" } | undefined {
   const dotted = /^(.*:)?(\d{1,9}(?:\.\d{1,9}){3})$/.exec(text);
   if (dotted === null) return classify(parseIp(text), false);

@@ -82,7 +82,7 @@ export const jobRules: SchemaRuleOptions<Job> = {
   checkStatus: validateJobStatus,
 };
 
-/** What a CronJob's template gets, too. */
+/** Sets the defaults that a CronJob's job template gets too. */
 export function defaultJobTemplate({ podFailurePolicy, template }: Partial<JobSpec>): void {
   for (const rule of podFailurePolicy?.rules ?? []) {
     for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";

@@ -56,7 +56,10 @@ function validateItem(given: LimitRangeItem, path: string): FieldError[] {
 
 type List = typeof lists[number];
 
-/** What must not be above what, under which of the two it is reported, and what the message calls each. */
+/**
+ * Each row has a list that must not exceed another, the one under which the error is reported, and the message's name
+ * for each.
+ */
 const order: readonly (readonly [low: List, high: List, reported: List, lowText: string, highText: string])[] = [
   ["min", "max", "min", "min", "max"],
   ["min", "defaultRequest", "defaultRequest", "min", "default request"],

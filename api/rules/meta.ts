@@ -60,7 +60,7 @@ function validateNamespace(meta: ObjectMeta, rule: MetaRule, path: string): Fiel
   return each(dns1123Label(meta.namespace), `${path}.namespace`, meta.namespace);
 }
 
-/** What holds for new and changed objects alike. */
+/** Validates the metadata that is checked alike for new and changed objects. */
 function validateCommon(meta: ObjectMeta | undefined, path: string): FieldError[] {
   return [
     ...validateLabels(meta?.labels, `${path}.labels`),

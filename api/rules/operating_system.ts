@@ -1,4 +1,4 @@
-/** What `spec.os` rules out, and the options of Windows containers. */
+/** This module validates the fields that `spec.os` rules out, and the options of Windows containers. */
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { PodSpec, WindowsSecurityContextOptions } from "../gen/types.ts";
 import { byteLength } from "../go_text.ts";

@@ -1,4 +1,4 @@
-/** What decides where a pod may run: affinity, tolerations, taints, spread constraints. */
+/** This module validates a pod's placement: affinity, tolerations, taints and spread constraints. */
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type {
   Affinity,

@@ -41,7 +41,7 @@ export function validatePodAnnotations(
   });
 }
 
-/** Of new pods and of templates. */
+/** Validates the profile annotations of new pods and of templates. */
 export function validateAnnotatedProfiles(
   annotations: Annotations | undefined,
   spec: PodSpec,

@@ -8,7 +8,7 @@ import { defaultPodStatus } from "./pod_status.ts";
 import { roundToMilli } from "./resource_lists.ts";
 import { defaultSources } from "./volume_sources.ts";
 
-/** What a PodSpec gets wherever it stands. */
+/** Sets the defaults that a PodSpec gets in pods and templates alike. */
 function defaultPodSpec(spec: PodSpec): void {
   if (unset(spec.dnsPolicy)) spec.dnsPolicy = "ClusterFirst";
   if (unset(spec.restartPolicy)) spec.restartPolicy = "Always";
@@ -38,7 +38,7 @@ export function defaultPodTemplate(template: PodTemplateSpec | undefined): void 
   if (template !== undefined) defaultPodSpec(template.spec ??= { containers: [] });
 }
 
-/** What a Pod gets and a template does not: so that a template stays as its author wrote it. */
+/** Sets the defaults that only a Pod gets, so that a template stays as its author wrote it. */
 export function defaultPod(pod: Pod): void {
   // An absent spec is Go's zero value: it gets its defaults and then fails for want of containers.
   const spec = pod.spec ??= { containers: [] };

@@ -1,4 +1,4 @@
-/** What a kubelet, or anyone else, may write into a pod's status. */
+/** This module validates updates of a pod's status, by a kubelet or anyone else. */
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../gen/types.ts";
 import { clone } from "../json_value.ts";

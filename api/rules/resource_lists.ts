@@ -155,7 +155,7 @@ function validateClaims(
   declared: ReadonlySet<string>,
   path: string,
 ): FieldError[] {
-  // By claim, the requests that are used; "" stands for the whole claim.
+  // The requests that are used, by claim; "" stands for the whole claim.
   const used = new Map<string, Set<string>>();
   return eachItem(claims, path, ({ name, request = "" }, at) => {
     if (name === "") return [required(at)];

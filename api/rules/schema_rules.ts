@@ -10,7 +10,7 @@ import { immutable, type NameRule, nameRules, validateMeta, validateMetaUpdate, 
 import type { RuleContext, Rules } from "./types.ts";
 
 export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
-  /** By default a DNS subdomain. */
+  /** The rule for the object's name; the default is a DNS subdomain. */
   readonly name?: NameRule;
   /** The kind counts generations of these fields; none: metadata.generation is not used. */
   readonly generationOf?: readonly string[];
@@ -21,7 +21,7 @@ export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
   /** Top-level fields that stay as they were created. */
   readonly fixed?: readonly string[];
   setDefaults?(object: T): void;
-  /** What only the server decides, beside a status and a generation. */
+  /** Sets the fields that only the server decides, beside the status and the generation. */
   prepareForCreate?(object: T, context: RuleContext): void;
   prepareForUpdate?(next: T, old: T, context: RuleContext): void;
   prepareForStatusUpdate?(next: T, old: T, context: RuleContext): void;
@@ -116,7 +116,7 @@ function checkAbsent(type: FieldType, path: string, errors: FieldError[]): void 
   if (type.kind !== "ref") return;
   const before = errors.length;
   checkStructure(schemaOf(type.type), {}, path, errors);
-  // What lacks everything is itself missing: one sentence instead of one for each of its fields.
+  // A struct that lacks all its fields is reported as missing once, and not once for each field.
   if (errors.length > before) errors.splice(before, errors.length - before, required(path));
 }
 

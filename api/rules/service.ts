@@ -167,7 +167,7 @@ function validatePorts(spec: ServiceSpec): FieldError[] {
   return errors;
 }
 
-/** What ports may not have in common, and node ports where there are none. */
+/** Checks for duplicate ports, and for node ports in a Service whose type has none. */
 function validateNumbers(spec: ServiceSpec): FieldError[] {
   const ports = spec.ports ?? [];
   const unwanted = ports.flatMap(({ nodePort = 0 }, i) =>

@@ -1,4 +1,4 @@
-/** What a Service gets without asking, and what an update keeps or drops of it. */
+/** This module sets a Service's defaults, and decides which fields an update keeps or drops. */
 import type { ServiceSpec } from "../gen/types.ts";
 import { equalJson } from "../json_value.ts";
 import { unset } from "./common.ts";

@@ -150,7 +150,7 @@ export function validateCsiNode({ spec }: CSINode): FieldError[] {
   });
 }
 
-/** Of a registered driver only the number of volumes may change. */
+/** Only the volume count of a registered driver may change. */
 export function validateCsiNodeUpdate({ spec }: CSINode, old: CSINode): FieldError[] {
   const before = new Map(old.spec.drivers.map((driver) => [driver.name, driver]));
   return spec.drivers.flatMap((driver) =>

@@ -1,7 +1,7 @@
 import type { FieldError } from "../field_errors.ts";
 import type { KubeObject } from "../meta.ts";
 
-/** What a rule may know beside the objects. */
+/** The inputs of a rule beside the objects. */
 export interface RuleContext {
   /** Unix time in milliseconds. */
   readonly now: number;

@@ -218,7 +218,7 @@ function csiVolume(source: CSIPersistentVolumeSource, path: string): FieldError[
   ];
 }
 
-/** What pods' volumes are checked by, too. */
+/** These checks also apply to pods' volumes. */
 export const sharedSources = {
   hostPath,
   gcePersistentDisk: (source, path) => [...requiredFields(source, path, "pdName"), ...partition(source, path)],

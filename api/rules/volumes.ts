@@ -82,7 +82,7 @@ const sources: SourceChecks<Volume> = {
 
 export interface CheckedVolumes {
   readonly errors: FieldError[];
-  /** By name. Only these can be mounted. */
+  /** The valid volumes by name. Only these can be mounted. */
   readonly valid: ReadonlyMap<string, Volume>;
 }
 

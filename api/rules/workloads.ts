@@ -1,4 +1,7 @@
-/** What every kind that makes pods from a template is asked: that it selects them, and that they can run. */
+/**
+ * This module has the rules of every kind that makes pods from a template: it must select them, and they must be able
+ * to run.
+ */
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { IntOrString, LabelSelector, PodTemplateSpec } from "../gen/types.ts";
 import { matchesLabelSelector, validateLabelSelector } from "../labels.ts";
@@ -15,7 +18,7 @@ export interface Selected {
   readonly template?: PodTemplateSpec | undefined;
 }
 
-/** What is not said of it once the selector cannot be used is not said upstream either. */
+/** Validates the selector and the template. Like upstream, it skips some checks if the selector is unusable. */
 export function validateSelected({ selector, template }: Selected, path: string): FieldError[] {
   const at = `${path}.selector`;
   const errors = validateSelector(selector, at, "deployment");

@@ -1,4 +1,4 @@
-/** What the cells of several kinds are made of, in kubectl's words. */
+/** These helpers format the cells that several kinds share, as kubectl does. */
 import { dig, items, type Json, record, text, texts } from "../json_value.ts";
 import { since } from "./duration.ts";
 

@@ -40,7 +40,7 @@ export function oldAnnotations(
     .map((name) => `${path}[${name}]: ${replaced[name]}`);
 }
 
-/** What changed nothing that is wanted is not warned of again. */
+/** Whether the spec has changed. An update that leaves it as it is gets no warning again. */
 export function isNewGeneration(next: KubeObject, old: KubeObject | null): boolean {
   return old === null || next.metadata?.generation !== old.metadata?.generation;
 }

@@ -19,7 +19,7 @@ const bytes = ["memory", "ephemeral-storage"];
 const noSelector = "a null labelSelector results in matching no pod";
 const seccomp = 'non-functional in v1.27+; use the "seccompProfile" field instead';
 
-/** What a pod says that is taken, but hardly meant. Upstream says nothing at updates, which people seldom do. */
+/** Warns of settings that are valid but hardly meant. Upstream does not warn when a pod is updated. */
 export function podWarnings(pod: Pod, old: Pod | null): string[] {
   if (old !== null) return [];
   return [...hostnameWarnings(pod, "the Pod's hostname"), ...specWarnings(pod.spec, pod.metadata, "")];
@@ -170,7 +170,7 @@ function portWarnings(containers: readonly ContainerAtPath[]): string[] {
   return [...clashes, ...names];
 }
 
-/** Of two definitions of one container port. */
+/** Describes how two definitions of one container port conflict, or returns null. */
 function clash(a: ContainerPort, b: ContainerPort): string | null {
   const [aIp, bIp] = [a.hostIP ?? "", b.hostIP ?? ""];
   const [aPort, bPort] = [a.hostPort ?? 0, b.hostPort ?? 0];

@@ -47,7 +47,7 @@ export function claimSpecWarnings(spec: PersistentVolumeClaimSpec | undefined, p
 
 interface VolumeFile {
   readonly path: string;
-  /** What it comes from, where a volume has several sources. */
+  /** The file's source, in a volume that has several. */
   readonly source?: Source;
 }
 

@@ -1,6 +1,6 @@
 import type { Service } from "../gen/types.ts";
 
-/** What of a Service has no effect, or may soon have none. */
+/** Warns of a Service's fields that have no effect, or may soon have none. */
 export function serviceWarnings({ metadata, spec = {} }: Service): string[] {
   const hints = "service.kubernetes.io/topology-aware-hints";
   const isHeadless = (spec.type ?? "ClusterIP") === "ClusterIP" && spec.clusterIP === "None";

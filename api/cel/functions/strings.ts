@@ -119,7 +119,7 @@ export const strings: Functions = {
   "_.trim": (args) => textAt(args, 0).trim(),
   "_.substring": substring,
   "_.replace": (args, budget) => {
-    // What comes out may be many times what went in: it is paid for before it is made.
+    // The result may be many times as large as the input, so its cost is charged before it is built.
     const [text, from, to] = [textAt(args, 0), textAt(args, 1), textAt(args, 2)];
     budget.spendText((text.length / Math.max(1, from.length) + 1) * to.length);
     return replace(args);
