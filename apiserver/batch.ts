@@ -62,7 +62,9 @@ function decoded(body: Uint8Array): BatchRequest[] {
   }
 }
 
-/** What says who asks, and on whose behalf: each filter judges it anew for each request. */
+/**
+ * Returns the headers of authentication and impersonation, which the filters check again for each request of the batch.
+ */
 function inheritedHeaders(headers: Headers): [string, string][] {
   const inherited: [string, string][] = [];
   for (const [given, value] of headerLines(headers) ?? headers) {

@@ -8,7 +8,7 @@ import { bindings, componentStatuses } from "./unstored_resources.ts";
 export interface DynamicResource {
   readonly info: ResourceInfo;
   readonly strategy: Strategy;
-  /** Its object's schema as OpenAPI v3 says it, complete; made for each who asks. */
+  /** Builds the complete OpenAPI v3 schema of the resource's objects, anew for each caller. */
   readonly openApi: () => Json;
   /** Another one when the schema changes, and the same on every server. */
   readonly openApiHash: () => string;
@@ -20,11 +20,11 @@ export function resourceName(group: string, version: string, resource: string): 
 }
 
 /**
- * What is served now: the built-in kinds, and those that CustomResourceDefinitions add and take away while the server
- * runs. Everything that is derived from it is kept under its `generation`.
+ * The resources that are served now: the built-in kinds, and those that CRDs add and remove while the server runs.
+ * Everything that is derived from it is cached under its `generation`.
  */
 export class Catalog {
-  /** What is stored of the built-in resources. */
+  /** The built-in resources that are stored. */
   readonly stored: readonly ResourceInfo[];
   /** The same, and those that are answered without storage. */
   readonly builtin: readonly ResourceInfo[];

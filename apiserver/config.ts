@@ -41,9 +41,9 @@ export interface ServerTimers {
   readonly podTolerationSeconds?: number;
 }
 
-/** What the server is told, apart from what it is given to work with. */
+/** The server's settings, as opposed to its dependencies. */
 export interface ServerConfig {
-  /** What is served beside custom resources. Default: all there is, `api/kinds/mod.ts`. */
+  /** The built-in kinds to serve. The default is all of `api/kinds/mod.ts`. */
   readonly kinds?: readonly Kind[];
   /** This apiserver's name, unique in the cluster. */
   readonly name: string;
@@ -57,9 +57,9 @@ export interface ServerConfig {
   /** Where the `kubernetes` Service sends its clients. */
   readonly advertise: { readonly address: string; readonly port: number };
   readonly timers: ServerTimers;
-  /** What is encrypted at rest; needs `ciphers`. Absent: nothing is. */
+  /** The rules for encryption at rest, which need `ciphers`. If absent, nothing is encrypted. */
   readonly encryption?: readonly EncryptionRule[];
-  /** Who may come how, beside certificates, ServiceAccount and bootstrap tokens. */
+  /** The authenticators beside certificates, ServiceAccount tokens and bootstrap tokens. */
   readonly authentication?: {
     readonly jwt?: readonly JwtIssuer[];
     readonly webhook?: TokenWebhook;
@@ -70,35 +70,37 @@ export interface ServerConfig {
   readonly allowsEverything?: boolean;
   /** Whether the cluster is a federation's hub, which guards the members' credentials and checks who writes its policies. */
   readonly isHub?: boolean;
-  /** Which admission plug-ins are switched on or off beside the default, by upstream's names. */
+  /** The admission plug-ins to switch on or off beside the default, by upstream's names. */
   readonly admissionPlugins?: { readonly enable?: readonly string[]; readonly disable?: readonly string[] };
   /** Requests under way at once that only read, resp. may write: together the seats that priority levels share. */
   readonly maxInFlight?: { readonly readOnly: number; readonly mutating: number };
   /** Absent: nothing is audited. Whoever opened the log closes it. */
   readonly audit?: { readonly policy: AuditPolicy; readonly log: AuditLog };
   /**
-   * Of a million requests that bring no decision of their own, so many begin a trace (TracingConfiguration's
-   * samplingRatePerMillion). Default 0.
+   * The number of requests in a million that begin a trace if they bring no decision of their own
+   * (TracingConfiguration's samplingRatePerMillion). Default 0.
    */
   readonly traceSamplingPerMillion?: number;
-  /** Who this server is to extension apiservers; absent: none is asked. */
+  /** This server's identity towards extension apiservers. If absent, none is called. */
   readonly frontProxy?: FrontProxy;
-  /** What the schedulers say of `namespace/name`; null: they know no such pod. */
+  /** Asks the schedulers about the pod `namespace/name`. Returns null if they know no such pod. */
   readonly askWhy?: (pod: string) => Promise<object | null>;
   /** Where `kubectl explain` gets its descriptions from; absent: there are none. */
   readonly declarationOf?: DeclarationOf;
 }
 
-/** What an extension apiserver needs to believe this one, and whom this one believes, PEM. */
+/** The certificates by which extension apiservers trust this server, and it trusts front proxies, in PEM. */
 export interface FrontProxy {
   /** The client certificate that this server shows; its common name is `front-proxy-client`. */
   readonly cert: string;
   readonly key: string;
-  /** Who signed it. */
+  /** The CA that signed `cert`. */
   readonly ca: string;
-  /** Whom of those to believe who asks, by common name; none: all. Default `front-proxy-client`. */
+  /**
+   * The common names of the front proxies whose headers are trusted; empty trusts all. Default `front-proxy-client`.
+   */
   readonly allowedNames?: readonly string[];
-  /** Who signs the cluster's client certificates. */
+  /** The CA of the cluster's client certificates. */
   readonly clientCa: string;
 }
 

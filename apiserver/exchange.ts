@@ -16,11 +16,11 @@ export interface Exchange {
   body: Uint8Array<ArrayBuffer>;
   /** Texts for Warning headers. */
   readonly warnings: string[];
-  /** What the audit log is to have of it; absent: nothing. */
+  /** The request's audit record; absent if it is not audited. */
   audit?: AuditRecord;
   /** The request's own span; absent: it is not traced. */
   span?: Span;
-  /** Which FlowSchema and priority level it went through; "" for one that is not stored yet. */
+  /** The request's FlowSchema and priority level; "" for one that is not stored yet. */
   flow?: { readonly schemaUid: string; readonly levelUid: string };
 }
 
@@ -42,7 +42,7 @@ export function isReadOnly(method: string): boolean {
   return method === "GET" || method === "HEAD" || method === "OPTIONS";
 }
 
-/** What is known of one request, filled in by the filters that it passes. */
+/** The audit facts of one request, filled in by the filters that it passes. */
 export interface AuditRecord {
   readonly verdict: Verdict;
   /** Milliseconds since 1970. */

@@ -11,7 +11,10 @@ interface Sources {
   readonly caches: () => readonly ResourceCache[];
 }
 
-/** What is read off the server when somebody asks for /metrics, and costs nothing until then; by upstream's names. */
+/**
+ * Registers the gauges that are read only when /metrics is requested, and cost nothing until then. They have upstream's
+ * names.
+ */
 export function showGauges(metrics: Metrics, { parts, drain, caches }: Sources): void {
   const flow = (name: string, help: string) => metrics.gauge(`apiserver_flowcontrol_${name}`, help);
   const flowTotal = (name: string, help: string) => metrics.counterView(`apiserver_flowcontrol_${name}`, help);

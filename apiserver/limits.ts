@@ -123,7 +123,7 @@ export const limits = {
   streamMessageBytes: 32 * 1024,
   /** How long the kubelet may take to answer an upgrade or to start a log. */
   kubeletDialMs: 30_000,
-  /** What one call of a CEL expression, and all of those for one object, may cost; upstream's runtime limits. */
+  /** The cost limits of one CEL call, and of all calls for one object. They are upstream's runtime limits. */
   celCallBudget: 1_000_000,
   celObjectBudget: 10_000_000,
   /** The estimated worst case of one rule of a definition, over all values it applies to, and of a whole schema. */
@@ -131,10 +131,10 @@ export const limits = {
   celSchemaEstimate: 100_000_000,
   /** Match conditions of one webhook or policy, together. */
   celMatchBudget: 1_000_000,
-  /** What a webhook may answer, and how many warnings it may give. */
+  /** The size limit of a webhook's response, and the limit on its warnings. */
   webhookAnswerBytes: 3 * 1024 * 1024,
   webhookWarnings: 16,
-  /** Of all warnings of a response together; beyond it each is cut short, and the last ones are left out. */
+  /** The total length of a response's warnings. Beyond it each is cut short, and the last ones are left out. */
   warningsLength: 4096,
   truncatedWarningLength: 256,
   /** How long an extension apiserver may take to answer an upgrade. */
@@ -150,8 +150,8 @@ export const limits = {
   /** Objects that a conversion webhook is asked about at once. */
   conversionBatch: 500,
   /**
-   * What is made of definitions and OpenAPI documents goes when nobody has asked for that long, or twice that, and when there
-   * are more.
+   * Data derived from CRDs and OpenAPI documents is dropped after one to two such periods without use, and when there
+   * is too much.
    */
   idleMs: 60_000,
   idleValues: 256,

@@ -4,7 +4,7 @@ import { tooManyRequests } from "../api/status.ts";
 import { limits } from "./limits.ts";
 import type { WatchHold } from "./registry/context.ts";
 
-/** What it takes to answer for as long as the client stays. */
+/** The dependencies of responses that last for as long as the client stays. */
 export interface LongRunning {
   readonly counts: WatchCounts;
   readonly timers: Timers;

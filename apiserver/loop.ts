@@ -45,7 +45,7 @@ export class Loop {
   }
 
   async #run(): Promise<void> {
-    // What asked for this turn may be in the middle of its own work: it comes first.
+    // The caller that requested this turn may be in the middle of its own work, which finishes first.
     await Promise.resolve();
     do {
       this.#again = false;

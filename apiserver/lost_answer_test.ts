@@ -9,7 +9,7 @@ const key = utf8("/registry/configmaps/default/a");
 /** Null: a deletion. */
 type Value = string | null;
 
-/** What is made of a write whose first attempt has no answer, while others write before the second. */
+/** Returns the outcome of a write whose first attempt gets no response, while others write before the second. */
 async function outcomeOf(
   before: Value,
   ours: Value,

@@ -29,7 +29,7 @@ export function parseAccept(header: string): MediaClause[] {
 }
 
 export type Encoding = "json" | "yaml" | "msgpack" | "protobuf";
-/** What the object is turned into before it is encoded. */
+/** The form that the object is converted to before it is encoded. */
 export type Shape = "object" | "table" | "partial";
 
 export interface Negotiated {

@@ -176,7 +176,10 @@ function taggedBytes(exchange: Exchange, bytes: Bytes, contentType: string, hash
   return response;
 }
 
-/** What a client may ask for: JSON, or gnostic's protobuf under its older name with `@` and its newer one. */
+/**
+ * Chooses the encoding that the client asks for: JSON, or gnostic's protobuf under its older name with `@` or its newer
+ * one.
+ */
 function openApiForm(exchange: Exchange, dialect: "v2" | "v3"): "json" | "protobuf" {
   const types = [`application/com.github.proto-openapi.spec.${dialect}.v1.0+protobuf`]
     .concat(`application/com.github.proto-openapi.spec.${dialect}@v1.0+protobuf`);

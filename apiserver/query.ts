@@ -16,7 +16,10 @@ export function integerParameter(query: URLSearchParams, name: string): number |
   throw badRequest(`strconv.ParseInt: parsing ${quote(text)}: ${isNumber ? "value out of range" : "invalid syntax"}`);
 }
 
-/** What Go's strconv.ParseUint says of a resourceVersion; null when it is empty or a revision, if only a future one. */
+/**
+ * Returns the error of Go's strconv.ParseUint for a resourceVersion, or null if it is empty or a revision, even a
+ * future one.
+ */
 export function unsignedProblem(text: string): string | null {
   const isNumber = /^\d*$/.test(text);
   if (isNumber && (text.length < 20 || BigInt(text) < 2n ** 64n)) return null;

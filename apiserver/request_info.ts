@@ -13,7 +13,7 @@ export type ResourceVerb =
   | "delete"
   | "deletecollection";
 
-/** What a request is about, read off its method, path and query; no decision is taken here. */
+/** The target of a request, parsed from its method, path and query. No decision is taken here. */
 export interface ResourceRequest {
   readonly kind: "resource";
   readonly method: string;
@@ -27,7 +27,7 @@ export interface ResourceRequest {
   readonly name: string;
   /** "" when none. */
   readonly subresource: string;
-  /** What follows `/proxy` in the path, as it was sent: "" or `/...`. "" for every other sub-resource. */
+  /** The part of the path after `/proxy`, as it was sent: "" or `/...`. It is "" for every other subresource. */
   readonly tail: string;
 }
 
@@ -60,19 +60,19 @@ export interface UnservedRequest {
   readonly path: string;
   readonly query: URLSearchParams;
   readonly problem: "notFound" | "methodNotAllowed" | "badPath";
-  /** What the path would mean. Who may not ask for that does not learn whether it is served. */
+  /** The target that the path would have. A user who may not access that does not learn whether it is served. */
   readonly target?: Omit<RemoteRequest, "kind" | "method" | "path" | "query">;
 }
 
 export type RequestInfo = ResourceRequest | RemoteRequest | PlainRequest | UnservedRequest;
 
-/** What the schedulers answer. */
+/** The schedulers answer requests for this path. */
 export const whyPath = /^\/apis\/sauropod\.dev\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/why$/;
 
 /** @param catalog what is served now */
 export function requestInfo(method: string, url: URL, catalog: Pick<Catalog, "find" | "remote">): RequestInfo {
   const common = { method, path: url.pathname, query: url.searchParams };
-  // What follows belongs to the backend, which may read it as it likes.
+  // The rest of the path belongs to the backend, which may read it as it likes.
   const proxied = /^(\/api\/v1\/(?:namespaces\/[^/]+\/(?:pods|services)|nodes)\/[^/]+\/proxy)(\/.*)?$/.exec(
     url.pathname,
   );
@@ -157,7 +157,10 @@ function resourceOf(
   return { info, namespace: info.resource === "namespaces" ? name : namespace, name, subresource };
 }
 
-/** What a path asks of a server whose resources are not known here. @see apiserver pkg/endpoints/request/requestinfo.go */
+/**
+ * Parses the target of a path on a remote server, whose resources are not known here.
+ * @see apiserver pkg/endpoints/request/requestinfo.go
+ */
 function remoteTarget(
   method: string,
   query: URLSearchParams,

@@ -71,7 +71,7 @@ export async function handleResource(
   }
 }
 
-/** What the Accept header leads to. @throws ApiError 406 */
+/** Negotiates the response's encoding and form from the Accept header. @throws ApiError 406 */
 export function agree(exchange: Exchange, options: { watch?: boolean; shapes?: boolean } = {}): Negotiated {
   const { info } = exchange;
   const accept = exchange.request.headers.get("accept");

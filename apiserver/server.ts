@@ -103,7 +103,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
         if (info.kind !== "unserved" || info.problem !== "notFound" || !url.pathname.startsWith("/apis/")) {
           return handler(exchange);
         }
-        // Whoever has seen a definition established by one server finds it served by every other.
+        // A client that has seen a CRD established on one server must find it served by every other.
         return Promise.all([definitions.caughtUp(), aggregation.caughtUp()]).then(() =>
           handler(exchangeOf(request, context, parts))
         );
@@ -138,7 +138,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
   };
 }
 
-/** By upstream's names, as far as there is such a thing here. */
+/** Returns the health checks, under upstream's names where there is a counterpart. */
 function healthChecks({ feed }: Parts, state: State): PlainDeps["health"] {
   const always = () => true;
   const started = {

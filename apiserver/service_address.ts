@@ -6,7 +6,7 @@ import type { ServerConfig } from "./config.ts";
 import type { Objects } from "./registry/context.ts";
 import { parseCached } from "./watchcache/cached.ts";
 
-/** What it takes to choose an endpoint. */
+/** The dependencies for choosing a Service's endpoint. */
 export interface ServiceLookup extends Objects {
   readonly random: Random;
   readonly config: Pick<ServerConfig, "simulatedCidr">;

@@ -84,9 +84,9 @@ export class StoreAccess {
   readonly #timers: Timers;
   readonly #random: Random;
   readonly #stopping: AbortController;
-  /** Of the request whose calls these are; null: nobody's, or one that is not traced. */
+  /** The span of the request that makes these calls; null if there is no request, or it is not traced. */
   readonly #span: Span | null;
-  /** By operation. */
+  /** The latency histogram of each operation. */
   readonly #seconds: Readonly<Record<StoreCall, Pick<Histogram, "observe">>> | null;
 
   constructor(store: Store, deps: AccessDeps, traced?: { readonly span: Span; readonly stopping: AbortController }) {

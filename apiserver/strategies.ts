@@ -24,7 +24,7 @@ import type { Strategy } from "./registry/strategy.ts";
 import { storedResource } from "./watchcache/cached.ts";
 import { ResourceCache } from "./watchcache/resource_cache.ts";
 
-/** What the rules of a few kinds need a server for: CEL, and the fixed objects of flow control. */
+/** These kinds have rules that need a server: CEL, and the mandatory objects of flow control. */
 const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clock) => Strategy> = new Map([
   [customResourceDefinitions, definitionStrategy],
   [flowSchemas, mandatoryFlowStrategy],

@@ -20,7 +20,7 @@ export interface WebhookTarget {
   readonly caBundle?: string;
 }
 
-/** What it takes to ask a webhook. */
+/** The dependencies for calling a webhook. */
 export interface WebhookCaller extends ServiceLookup {
   /** Absent: calling one fails. */
   readonly postHttps: PostHttps | undefined;

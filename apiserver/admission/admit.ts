@@ -1,7 +1,7 @@
 import type { Admission, AdmissionNeeds, AdmissionPlugin, AdmissionPluginDefinition } from "./plugin.ts";
 import type { WriteContext } from "../registry/context.ts";
 
-/** Whom the registry asks about every write. All functions throw ApiError 403, 404 or 422. */
+/** The admission chain, which the registry calls for every write. All functions throw ApiError 403, 404 or 422. */
 export interface Admitter {
   /** Mutating admission: plug-ins change `write.object`, or refuse the write. */
   admit(write: Admission, context: WriteContext): Promise<void>;

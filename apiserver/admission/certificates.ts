@@ -15,7 +15,7 @@ import type { AdmissionPluginDefinition } from "./plugin.ts";
 
 const clientSigner = "kubernetes.io/kube-apiserver-client";
 
-/** Who asks is written by the server, and the PKCS#10 request must be signed with its own key. */
+/** The server records the requesting user, and the PKCS#10 request must be signed with its own key. */
 export const signingRequests: AdmissionPluginDefinition = {
   name: "CertificateSigningRequests",
   takesPart: "always",

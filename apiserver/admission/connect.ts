@@ -12,8 +12,9 @@ const optionKinds: Readonly<Record<string, string>> = {
 };
 
 /**
- * Who opens a stream to a pod changes nothing that is stored; policies and validating webhooks may refuse it all the
- * same. They are shown the stream's options. @throws ApiError 403
+ * Admits a stream to a pod. It changes nothing that is stored, but policies and validating webhooks may refuse it. They
+ * are shown the stream's options.
+ * @throws ApiError 403
  */
 export async function admitConnect(
   admission: Admitter,

@@ -48,7 +48,7 @@ function isAnyoneInterested({ strategy }: Objects): boolean {
   return dynamicKinds.some((info) => strategy(info).cache.size > 0);
 }
 
-/** Whom the cluster's administrators have added: policies and webhooks. */
+/** This plug-in calls the admission policies and webhooks that the cluster's administrators have added. */
 export const policiesAndWebhooks: AdmissionPluginDefinition = {
   name: "PoliciesAndWebhooks",
   takesPart: "always",
@@ -66,7 +66,7 @@ export const policiesAndWebhooks: AdmissionPluginDefinition = {
 
 interface Hook {
   readonly hook: MutatingWebhook;
-  /** Its name among all. */
+  /** A name that is unique among all hooks. */
   readonly key: string;
   /** The write as it is shown to the webhook. */
   readonly it: Admission;

@@ -13,7 +13,7 @@ import { dig, equalJson, type Json, record } from "../../api/json_value.ts";
 
 const group = "rbac.authorization.k8s.io";
 
-/** What a ClusterRole may come to grant whose rules are put together from others. */
+/** An aggregated ClusterRole may come to grant all of these rules. */
 const everything: readonly PolicyRule[] = [
   { verbs: ["*"], apiGroups: ["*"], resources: ["*"], resourceNames: [], nonResourceURLs: [] },
   { verbs: ["*"], apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: ["*"] },

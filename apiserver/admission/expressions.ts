@@ -81,7 +81,10 @@ export const webhookStrategy = withExpressions<MutatingWebhookConfiguration>(({ 
 
 const unspecified = "expression is not specified";
 
-/** What both kinds of policy have. @returns also what the other expressions may name, beside the authorizer */
+/**
+ * Checks the expressions that both kinds of policy have.
+ * @returns also what the other expressions may name, beside the authorizer
+ */
 function checkCommon(
   spec: Pick<MutatingAdmissionPolicySpec, "paramKind" | "matchConditions" | "variables">,
   engine: ExpressionEngine,

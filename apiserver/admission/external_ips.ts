@@ -5,8 +5,8 @@ import { dig, texts } from "../../api/json_value.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 
 /**
- * Whoever may write a Service could take over traffic for any address with externalIPs (CVE-2020-8554): addresses may
- * only go.
+ * A user who may write a Service could take over traffic for any address with externalIPs (CVE-2020-8554), so addresses
+ * may only be removed.
  */
 export const denyExternalIps: AdmissionPluginDefinition = {
   name: "DenyServiceExternalIPs",

@@ -12,7 +12,10 @@ type Amounts = ReadonlyMap<string, Quantity>;
 
 const annotation = "kubernetes.io/limit-ranger";
 
-/** What a namespace's LimitRanges say of each pod and claim. @see kubernetes plugin/pkg/admission/limitranger */
+/**
+ * This plug-in applies a namespace's LimitRanges to each pod and claim.
+ * @see kubernetes plugin/pkg/admission/limitranger
+ */
 export const limitRanger: AdmissionPluginDefinition = {
   name: "LimitRanger",
   takesPart: "by default",

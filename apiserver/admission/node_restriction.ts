@@ -18,7 +18,7 @@ import { restrictMirrorPod } from "./mirror_pods.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 
 /**
- * What a kubelet may not write although it may write the object at all: the rules that need bodies.
+ * This plug-in limits a kubelet's writes by the rules that need the request's body, which the authorizer does not see.
  * @see kubernetes plugin/pkg/admission/noderestriction
  */
 export const nodeRestriction: AdmissionPluginDefinition = {
@@ -121,7 +121,7 @@ function restrictMachineAddress(node: string, { metadata }: KubeObject): void {
   throw deny(nodes, node, `is not allowed to set ${machineAnnotation} to anything but an IPv4 address`, node);
 }
 
-/** Of a claim, a kubelet reports what its resizing came to. */
+/** A kubelet may change only those fields of a claim's status that report its resizing. */
 function restrictClaimStatus(object: KubeObject, old: KubeObject, node: string): void {
   const others = (of: KubeObject) => {
     const { resourceVersion: _version, managedFields: _fields, ...metadata } = record(of.metadata);

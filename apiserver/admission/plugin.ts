@@ -56,7 +56,7 @@ export interface AdmissionNeeds extends Modifying, Pick<Platform, "clock" | "log
   /** Reads certificate requests; absent: they are stored unread. */
   readonly certificates: Certificates | undefined;
   readonly config: Pick<ServerConfig, "simulatedCidr" | "isHub">;
-  /** What policies and match conditions say, parsed. */
+  /** The cache of parsed expressions of policies and match conditions. */
   readonly expressions: Expressions;
   /** Reaches webhooks; absent: calling one fails. */
   readonly postHttps: PostHttps | undefined;
@@ -65,7 +65,7 @@ export interface AdmissionNeeds extends Modifying, Pick<Platform, "clock" | "log
   readonly podTolerationSeconds: number;
 }
 
-/** What a refusal calls the object. Mutating plug-ins run before a name is generated. */
+/** Returns the object's name for an error message. Mutating plug-ins run before a name is generated. */
 export function displayName({ metadata }: KubeObject): string {
   return metadata?.name || (metadata?.generateName ?? "");
 }

@@ -63,7 +63,7 @@ export class AdmissionPluginError extends Error {
 }
 
 /**
- * What --enable-admission-plugins and --disable-admission-plugins come to.
+ * Returns the plug-ins that are enabled under --enable-admission-plugins and --disable-admission-plugins.
  * @throws AdmissionPluginError for names that are unknown, or cannot be switched here, and for those in both lists
  */
 export function enabledPlugins(

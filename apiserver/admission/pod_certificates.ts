@@ -1,4 +1,6 @@
-/** Who may write trust bundles and pods' certificates, and whether the X.509 in them is sound. */
+/**
+ * These plug-ins check the right to write trust bundles and pods' certificates, and that the X.509 in them is valid.
+ */
 import { type FieldError, invalid as invalidField } from "../../api/field_errors.ts";
 import type { V1beta1PodCertificateRequest as Request } from "../../api/gen/types.ts";
 import { dig, equalJson, text } from "../../api/json_value.ts";

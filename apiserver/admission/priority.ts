@@ -78,7 +78,7 @@ function priorityOf({ metadata, value, preemptionPolicy }: PriorityClass): Prior
   };
 }
 
-/** Of several defaults (which two servers could have let in), the lowest. */
+/** Returns the default priority. If two servers have each admitted a default class, the lowest counts. */
 function defaultPriority(objects: Objects): Priority {
   const defaults = objects.strategy(priorityClasses).cache.list("")
     .map((cached) => cached.parsed as PriorityClass)

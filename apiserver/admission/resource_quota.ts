@@ -27,7 +27,7 @@ export const resourceQuota: AdmissionPluginDefinition = {
   takesPart: "by default",
   make: (needs) => ({
     validate({ info, subresource, namespace, object, old }, context) {
-      // What a pod asks for may grow after it was let in.
+      // A pod's requests may grow after its creation, through the resize subresource.
       if (object === null || (subresource !== "" && subresource !== "resize")) return;
       return chargeQuotas(needs, context, info, namespace, object, old);
     },
@@ -59,7 +59,7 @@ async function chargeQuotas(
   }
 }
 
-/** What an update adds; what it gives back is for the controller to find. */
+/** Returns the usage that an update adds. The quota controller accounts for any decrease. */
 function growth(now: Amounts, before: Amounts): Amounts {
   return new Map([...now].flatMap(([name, amount]) => {
     const had = before.get(name);
@@ -94,7 +94,10 @@ async function charge(
   }
 }
 
-/** What of such objects the quota limits. One that nobody has counted yet limits by its spec, and is refused below. */
+/**
+ * Returns the quota's limits that apply to such objects. A quota that has not been counted yet limits by its spec, and
+ * refuses the write below.
+ */
 function limitedNames(quota: ResourceQuota, info: ResourceInfo, object: KubeObject): string[] {
   const names = Object.keys({ ...quota.spec?.hard, ...quota.status?.hard }).filter((name) => countsIn(info, name));
   return names.length > 0 && inScope(quota, info, object) ? names.sort() : [];

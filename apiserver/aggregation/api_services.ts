@@ -105,7 +105,7 @@ export class ApiServices implements Subscriber {
     this.#check.kick();
   }
 
-  /** What this server serves itself is never another's. */
+  /** Returns the group versions of other servers. One that this server serves itself is never among them. */
   #remotes() {
     const { catalog } = this.#registry;
     return this.#all().flatMap((service) => {

@@ -9,7 +9,7 @@ import type { ServerConfig } from "../config.ts";
 import { serviceAddress, type ServiceLookup } from "../service_address.ts";
 import type { RemoteSpec } from "./remote.ts";
 
-/** What it takes to ask an extension apiserver. */
+/** The dependencies for calling an extension apiserver. */
 export interface RemoteCaller extends ServiceLookup {
   /** Absent: none is available. */
   readonly callHttps: CallHttps | undefined;
@@ -80,7 +80,7 @@ function targetOf(registry: RemoteCaller, spec: RemoteSpec, call: RemoteUpgrade)
   };
 }
 
-/** Who asks, in the headers that only a front proxy may set. */
+/** Puts the user's identity into the headers that only a front proxy may set. */
 export function identityLines(user: Pick<User, "name" | "uid" | "groups" | "extra">): HeaderLines {
   return [
     ["x-remote-user", headerOfText(user.name)],

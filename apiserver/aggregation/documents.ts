@@ -10,8 +10,9 @@ const aggregated = ["v2", "v2beta1"].map((version) =>
 );
 
 /**
- * What a remote server says of one group version: discovery, in the aggregated form or made from the older one, and
- * OpenAPI. A document that it does not have leaves what was known. @throws what the network says, when discovery fails
+ * Fetches a remote server's documents for one group version: discovery, in the aggregated form or converted from the
+ * older one, and OpenAPI. If the server lacks a document, the known one stays.
+ * @throws what the network says, when discovery fails
  */
 export async function fetchDocuments(
   registry: RemoteCaller,

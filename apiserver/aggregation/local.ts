@@ -7,7 +7,10 @@ import { formatTime } from "../../api/time.ts";
 import type { DefaultObject } from "../bootstrap/types.ts";
 import { localPriority, registrationGroup } from "../discovery/priorities.ts";
 
-/** Whose APIService this is: `onstart` of a built-in group version, `true` of one that definitions bring and take. */
+/**
+ * This label marks a generated APIService: `onstart` for a built-in group version, and `true` for one that comes and
+ * goes with CRDs.
+ */
 export const managedLabel = "kube-aggregator.kubernetes.io/automanaged";
 
 export interface LocalVersion {
@@ -63,7 +66,7 @@ export function defaultApiServices(now: number, served: readonly ResourceInfo[])
   });
 }
 
-/** What is there keeps its identity. */
+/** An existing object keeps its identity. */
 function kept(present: KubeObject | null, wanted: APIService): KubeObject {
   if (present === null) return {};
   const labels = { ...present.metadata?.labels, ...wanted.metadata?.labels };

@@ -81,7 +81,7 @@ function asksForUpgrade({ request, context }: Exchange): boolean {
   return context.upgradeBytes !== undefined || /\bupgrade\b/i.test(request.headers.get("connection") ?? "");
 }
 
-/** What is kept of an answer that switches no protocols. */
+/** Builds the response for a backend that did not switch protocols. */
 function refused({ status, headers, text }: UpgradeAnswer): Response {
   if (status < 200 || status > 599) return new Response("bad answer to an upgrade", { status: 502 });
   const kept = new Headers(headers);

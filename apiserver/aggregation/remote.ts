@@ -14,11 +14,11 @@ export interface RemoteVersion {
   readonly fresh: boolean;
   /** The hash under which its OpenAPI v3 document is found; "" when it has none. */
   readonly openApiHash: string;
-  /** Its part of an OpenAPI v2 document; null when it has none. */
+  /** The version's part of an OpenAPI v2 document; null if it has none. */
   readonly openApiV2: { readonly paths: Json; readonly definitions: Json } | null;
 }
 
-/** What an answer of the remote server adds to what its APIService says. */
+/** The facts about a version that come from the remote server, and not from its APIService. */
 export type RemoteDocuments = Pick<RemoteVersion, "resources" | "fresh" | "openApiHash" | "openApiV2">;
 
 export const unknownDocuments: RemoteDocuments = { resources: [], fresh: false, openApiHash: "", openApiV2: null };

@@ -30,7 +30,7 @@ export interface AuditPolicy {
   readonly rules: readonly Rule[];
 }
 
-/** What is written of one request. */
+/** The audit policy's decision on how much of one request is logged. */
 export interface Verdict {
   readonly level: Exclude<Level, "None">;
   readonly omitStages: ReadonlySet<Stage>;

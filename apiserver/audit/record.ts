@@ -71,7 +71,7 @@ function referenceOf(info: Extract<Exchange["info"], { kind: "resource" }>, obje
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ""));
 }
 
-/** What a write sent, as an object; undefined for what is none, or cannot be read. */
+/** Returns the body of a write as an object, or undefined if it is none or cannot be read. */
 function requestObjectOf({ body, exchange }: AuditRecord): unknown {
   if (body === undefined || body.length === 0 || exchange.info.kind !== "resource") return undefined;
   return objectOf(body, exchange.request.headers.get("content-type") ?? "", exchange.info.info);

@@ -29,7 +29,7 @@ export interface Rule {
   readonly message: string;
 }
 
-/** Who may come without a credential. */
+/** The settings for requests without a credential. */
 export interface Anonymous {
   readonly enabled: boolean;
   /** Empty: on every path. */
@@ -150,7 +150,7 @@ export interface OidcFlags {
   readonly groupsPrefix?: string;
 }
 
-/** What the flags say, as an AuthenticationConfiguration. */
+/** Converts the OIDC flags to an AuthenticationConfiguration. */
 export function configurationOfFlags(flags: OidcFlags): Record<string, unknown> {
   const claim = flags.usernameClaim ?? "sub";
   const prefix = flags.usernamePrefix ?? (claim === "email" ? "-" : `${flags.issuerUrl}#`);

@@ -15,8 +15,8 @@ export function isIssuerDiscovery(path: string): boolean {
 }
 
 /**
- * What others need to verify this cluster's ServiceAccount tokens without asking it about each (KEP-1393): the issuer
- * and where its keys are, in OpenID Connect's form.
+ * Serves the issuer and the location of its keys in OpenID Connect's form, so that others can verify this cluster's
+ * ServiceAccount tokens by themselves (KEP-1393).
  */
 export async function handleIssuerDiscovery(registry: Needs, exchange: Exchange): Promise<Response> {
   const { request, url } = exchange;

@@ -94,7 +94,7 @@ class IssuerKeys {
     if (this.#keys === null) {
       this.#fetchedAt = now;
       const keys = this.#fetch();
-      // What failed is tried again with the next token.
+      // A failed fetch is repeated with the next token.
       keys.catch(() => this.#keys = null);
       this.#keys = keys;
     }

@@ -17,9 +17,9 @@ export function hasIdentityHeaders(headers: Headers): boolean {
 }
 
 /**
- * Who a front proxy says asks: `X-Remote-User`, `-Uid`, `-Group` and `-Extra-`, believed only of a client whose
- * certificate the front proxy's own authority signed and whose common name is among `names` (none: any name will do).
- * Null: nobody may say so, or nobody is named.
+ * Reads the user from a front proxy's headers: `X-Remote-User`, `-Uid`, `-Group` and `-Extra-`. They count only if the
+ * front proxy's CA signed the client's certificate, and its common name is among `names` (empty: any name). Returns
+ * null otherwise, or if they name nobody.
  * @throws ApiError 403 for headers of a proxy that can be read in two ways
  * @see kubernetes staging/src/k8s.io/apiserver/pkg/authentication/request/headerrequest
  */

@@ -12,7 +12,7 @@ interface Lookup {
   readonly clock: Clock;
   /** Also what the caches have not heard of yet: an account may be as young as its token. */
   find(info: ResourceInfo, namespace: string, name: string): Promise<Readonly<KubeObject> | null>;
-  /** Of the token in that Secret. Never rejects. */
+  /** Records a use of the token in that Secret. Never rejects. */
   noteUse(secret: Readonly<KubeObject>): Promise<void>;
 }
 

@@ -26,7 +26,7 @@ export interface TokenRequest {
   readonly id: string;
 }
 
-/** What a signature proves; whether the account and pod still exist is for the caller to look up. */
+/** The claims of a token with a valid signature. The caller checks whether the account and the pod still exist. */
 export interface TokenClaims {
   readonly user: User;
   readonly secret: TokenRequest["secret"];
@@ -78,7 +78,7 @@ export class ServiceAccountTokens {
       .sign(key);
   }
 
-  /** What others verify tokens with, as a JSON Web Key. */
+  /** Returns the key that verifies tokens, as a JSON Web Key. */
   publicKey(): Promise<PublicJwk> {
     return this.#public ??= publicJwk(this.#keys.publicKeyPem);
   }

@@ -1,6 +1,6 @@
 import type { User } from "./user.ts";
 
-/** Whom a bearer token stands for, and for which of the audiences that were asked for. */
+/** The user of a bearer token, and those of the requested audiences for which it is valid. */
 export interface Authenticated {
   readonly user: User;
   readonly audiences: readonly string[];

@@ -1,11 +1,11 @@
 import type { PeerIdentity } from "../../platform/mod.ts";
 
-/** Who a request comes from, once proven. */
+/** An authenticated user. */
 export interface User {
   readonly name: string;
   readonly uid: string;
   readonly groups: readonly string[];
-  /** What else the credential says, by key. */
+  /** Further attributes from the credential, by key. */
   readonly extra?: Readonly<Record<string, readonly string[]>>;
   /** For a service account's token: the pod it was made for. */
   readonly pod?: { readonly namespace: string; readonly name: string; readonly uid: string };
@@ -17,7 +17,7 @@ export const authenticatedGroup = "system:authenticated";
 
 export const anonymous: User = { name: anonymousName, uid: "", groups: [unauthenticatedGroup] };
 
-/** Who the server is to itself. */
+/** The server makes its own requests as this user. */
 export const loopbackUser: User = { name: "system:apiserver", uid: "", groups: ["system:masters"] };
 
 /** The subject of a certificate that the cluster CA signed: CN is the name, each O a group. */
@@ -28,7 +28,7 @@ export function userOfCertificate(peer: PeerIdentity): User | null {
   return { ...user, extra: { [`${extraPrefix}credential-id`]: [`X509SHA256=${peer.fingerprint}`] } };
 }
 
-/** What a service account's token is bound to. */
+/** The objects that a ServiceAccount's token is bound to. */
 export interface TokenBinding {
   readonly pod?: { readonly name: string; readonly uid: string };
   readonly node?: { readonly name: string; readonly uid: string };

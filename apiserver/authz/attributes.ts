@@ -2,7 +2,7 @@ import { parseFieldSelector } from "../../api/fields.ts";
 import { SelectorError } from "../../api/labels.ts";
 import type { RequestInfo } from "../request_info.ts";
 
-/** What a decision may look at. */
+/** The attributes of a request that an authorization decision may depend on. */
 export type Attributes =
   | {
     readonly kind: "resource";
@@ -33,7 +33,7 @@ export function attributesOf(info: RequestInfo): Attributes {
   return { kind: "resource", verb, group, resource, subresource, namespace, name: target.name || selected, fields };
 }
 
-/** What a request for `verb` on one object, without a subresource, would ask. */
+/** Builds the attributes of a request for `verb` on one object, or on its subresource. */
 export function attributesOn(
   verb: string,
   { group, resource }: { readonly group: string; readonly resource: string },

@@ -8,12 +8,12 @@ export const superusers = "system:masters";
 
 const allow: Decision = { allowed: true, reason: "" };
 
-/** What everyone may read, proven or not, before there are roles as well. */
+/** Everyone may read these paths, authenticated or not, even before any role exists. */
 const publicPaths: ReadonlySet<string> = new Set(["/healthz", "/livez", "/readyz", "/version"]);
 
 /**
- * Who may do what: superusers everything; kubelets what the Node authorizer grants; everyone what their roles grant. A
- * pure function: what a kubelet may see of pods comes through `view`, roles and bindings in `policy`.
+ * Authorizes a request. Superusers may do everything, kubelets what the Node authorizer grants, and everyone what their
+ * roles grant. The function is pure: facts about pods come through `view`, and roles and bindings in `policy`.
  */
 export function decide(user: User, it: Attributes, view: NodeView, policy: Policy): Decision {
   if (user.groups.includes(superusers)) return allow;

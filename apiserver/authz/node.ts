@@ -1,6 +1,6 @@
 import type { Attributes, Decision } from "./attributes.ts";
 
-/** What a kubelet may read because a pod of its node needs it. */
+/** A kubelet may read objects of these resources if a pod of its node needs them. */
 export type NodeResource =
   | "configmaps"
   | "persistentvolumeclaims"
@@ -11,7 +11,7 @@ export type NodeResource =
   | "serviceaccounts"
   | "volumeattachments";
 
-/** What the rules for kubelets need to know about pods and what these lead to. */
+/** The facts about pods and the objects they refer to, as the Node authorizer needs them. */
 export interface NodeView {
   /** spec.nodeName of a pod; "" when it is bound to none; undefined when there is no such pod. */
   podNode(namespace: string, name: string): string | undefined;
@@ -110,7 +110,7 @@ const groupOf: Readonly<Record<string, readonly string[]>> = {
   volumeattachments: storage,
 };
 
-/** What every kubelet may do to every object of a kind. */
+/** Every kubelet has these verbs on every object of the resource. */
 const uniform: Readonly<Record<string, readonly string[]>> = {
   certificatesigningrequests: ["create", ...reads],
   clustertrustbundles: reads,

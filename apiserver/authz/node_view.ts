@@ -59,5 +59,5 @@ export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeVi
   return { podNode: (namespace, name) => pods.get(namespace, name)?.nodeName, nodeUses };
 }
 
-/** What a pod names itself, in its own namespace. */
+/** The resources that a pod names directly, in its own namespace. */
 type PodReference = Exclude<NodeResource, "persistentvolumes" | "resourceslices" | "volumeattachments">;

@@ -38,7 +38,7 @@ function urlCovers(granted: string, path: string): boolean {
 }
 
 /**
- * What of `wanted` is not held by `held`, in single pieces; empty when all is.
+ * Returns the parts of `wanted` that `held` does not cover, split into single permissions.
  * @see kubernetes component-helpers/auth/rbac/validation/policy_comparator.go
  */
 export function missingRules(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {

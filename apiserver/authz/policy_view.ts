@@ -61,7 +61,7 @@ export class PolicyView {
   }
 }
 
-/** What is derived from one resource's objects. */
+/** Caches a value that is derived from one resource's objects. */
 class Part<Parsed, Derived> {
   readonly #cache: ResourceCache;
   readonly #parse: (object: unknown) => Parsed;

@@ -7,7 +7,7 @@ export interface Subject {
   /** `User`, `Group` or `ServiceAccount`; others match nobody. */
   readonly kind: string;
   readonly name: string;
-  /** Of a ServiceAccount; "" stands for the binding's own. */
+  /** The namespace of a ServiceAccount; "" stands for the binding's own. */
   readonly namespace: string;
 }
 

@@ -115,7 +115,7 @@ export class EndpointReconciler {
     const isCurrent = (object: KubeObject) =>
       content.every((field) => equalJson(fields(object)[field], changed[field]));
     const cached = strategy.cache.get("default", "kubernetes");
-    // What a stale cache hides is repaired in the next round.
+    // A difference that a stale cache hides is repaired in the next round.
     if (cached !== undefined && isCurrent(parseCached(cached))) return;
     if (cached === undefined) {
       try {

@@ -10,8 +10,8 @@ import type { Exchange, Filter } from "../exchange.ts";
 export type TokenReviewer = (token: string) => Promise<User | null>;
 
 /**
- * What a front proxy says counts before a bearer token, and that before a certificate; a wrong token is refused even
- * where anonymous would do. A front proxy's certificate by itself proves nothing.
+ * A front proxy's headers count before a bearer token, and that before a certificate. A wrong token is refused even
+ * where anonymous access would do. A front proxy's certificate by itself proves nothing.
  * @param proxyNames the common names that a front proxy may have; none: any
  */
 export function authenticate(review: TokenReviewer, proxyNames: readonly string[], open?: Anonymous): Filter {

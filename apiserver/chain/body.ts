@@ -27,7 +27,7 @@ export function readBody(timers: Pick<Timers, "schedule">): Filter {
   };
 }
 
-/** What is still to come when it is too late is nobody's: the server cuts it off with the end of the answer. */
+/** Limits the time for reading a body. The server discards the rest of a late one when the response ends. */
 function inTime<T>(timers: Pick<Timers, "schedule">, reading: Promise<T>): Promise<T> {
   return raceTimeout(timers, limits.requestBodyMs, reading, () => {
     throw timeout("request did not complete within the allotted timeout");

@@ -29,7 +29,7 @@ export function impersonate(authorizer: Authorizer): Filter {
     }
     exchange.user = { name: wanted.user, uid: wanted.uid, groups: groupsOf(wanted), extra: wanted.extra };
     if (exchange.audit !== undefined) exchange.audit.impersonated = exchange.user;
-    // Its own headers are still there; nothing after this filter reads them.
+    // The impersonation headers stay on the request; nothing after this filter reads them.
     return await next(exchange);
   };
 }

@@ -6,7 +6,7 @@ export function nameInstance(name: string) {
   return async (exchange: Exchange, next: Handler): Promise<Response> => {
     const response = await next(exchange);
     const { info } = exchange;
-    // Who renews a Lease hears from the server all the time, and so never probes it.
+    // A client that renews a Lease hears from the server all the time, and so never probes it.
     const matters = info.kind === "plain" ||
       (info.kind === "resource" && (info.verb === "watch" || info.info.resource === "leases"));
     // The answer to an upgrade is the platform's own and takes no more headers.

@@ -10,12 +10,12 @@ import type { RequestInfo } from "../request_info.ts";
 export interface TraceDeps {
   readonly tracer: Tracer;
   readonly random: Pick<Random, "int">;
-  /** Of requests that nobody has decided about. */
+  /** The sampling rate for requests that bring no decision of their own. */
   readonly perMillion: number;
 }
 
 const million = 1_000_000;
-/** Whose `traceparent` decides; upstream's notSystemPrivilegedGroup. */
+/** The `traceparent` of these groups decides on sampling, as with upstream's notSystemPrivilegedGroup. */
 const deciders: ReadonlySet<string> = new Set(["system:masters", "system:monitoring"]);
 
 /**
@@ -68,7 +68,7 @@ async function follow(span: Span, exchange: Exchange, next: Handler): Promise<Re
   }
 }
 
-/** What the client did wrong is no failure of the server's (semantic conventions for HTTP spans). */
+/** A client's error does not fail the server's span (semantic conventions for HTTP spans). */
 function answered(span: Span, code: number): void {
   span.set("http.response.status_code", code);
   if (code >= 500) span.fail(String(code));
@@ -88,7 +88,9 @@ function routeOf(info: RequestInfo): string | null {
     (name === "" ? "" : "/{:name}") + (subresource === "" ? "" : `/${subresource}`);
 }
 
-/** What a traced request works with: its store calls are spans under its own, and webhooks hear of the trace. */
+/**
+ * Wraps the dependencies of a traced request: its store calls become child spans, and webhooks get the trace context.
+ */
 export function traced<T extends Pick<Writing, "admission" | "store"> & { readonly postHttps: PostHttps | undefined }>(
   parts: T,
   span: Span,

@@ -3,7 +3,7 @@ import * as cel from "../../api/cel/types.ts";
 import { byteLength } from "../../api/go_text.ts";
 import { compileSchema, type Schema } from "./schema.ts";
 
-/** What a schema does not bound is bounded by Kubernetes's largest request. */
+/** A size that a schema does not bound is bounded by Kubernetes's largest request. */
 const requestBytesMax = 3 * 1024 * 1024;
 
 /** Strings that are something else in CEL, with the least and the most bytes of their JSON. */

@@ -14,7 +14,7 @@ type Needs = Writing & Reading & StatusNeeds;
 /** A definition is not gone before its instances are. */
 const cleanUpFinalizer = "customresourcecleanup.apiextensions.k8s.io";
 
-/** What the first DELETE of a definition does beside marking it. @param now unix ms */
+/** Applies the changes that the first DELETE of a CRD makes beside marking it. @param now unix ms */
 export function beginDeletion(definition: CustomResourceDefinition, now: number): void {
   const metadata = definition.metadata ??= {};
   if (metadata.deletionTimestamp !== undefined) return;

@@ -48,7 +48,7 @@ export class Rules {
   #compile(rule: ValidationRule, self: Type = { name: "dyn", params: [] }): CompiledRule {
     const environment = {
       variables: { self, oldSelf: rule.optionalOldSelf === true ? optionalOf(self) : self },
-      // Whatever a path begins with is taken for `self`, as in Kubernetes.
+      // The first element of any path is taken for `self`, as in Kubernetes.
       sizeAt(path: readonly string[]) {
         const type = typeAt(self, path.slice(1));
         return type && (type.sizeMax ?? 0);

@@ -88,7 +88,7 @@ function keep(object: KubeObject, old: KubeObject, name: string): void {
   else fields(object)[name] = clone(before);
 }
 
-/** What a change of raises the generation. */
+/** Returns the part of the object whose changes raise its generation. */
 function wanted(object: KubeObject, hasStatus: boolean): Json {
   const { metadata: _metadata, status, ...rest } = fields(object);
   return hasStatus ? rest : { ...rest, status };
@@ -137,7 +137,7 @@ function storedCustom({ source, version, convert }: VersionParts, info: Resource
   });
 }
 
-/** What every object meets on its way out: nulls, defaults and pruning by the schema of its version. */
+/** Drops nulls, sets defaults and prunes by the version's schema, as is done to every object that is served. */
 function finish(object: KubeObject, schema: Schema): KubeObject {
   dropNulls(object, schema);
   setDefaults(object, schema);

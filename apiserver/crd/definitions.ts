@@ -27,7 +27,7 @@ type Needs = Writing & Reading & WebhookCaller & {
 };
 
 interface Known {
-  /** What its resources are made from: another one, other resources. */
+  /** A digest of the definition's input to its resources. If it changes, they are built anew. */
   readonly fingerprint: string;
   readonly source: DefinitionSource;
 }
@@ -45,7 +45,7 @@ export class Definitions implements Subscriber {
   readonly #serve: Loop;
   readonly #report: Loop;
   readonly #clean: Loop;
-  /** By name. */
+  /** The known definitions, by name. */
   #known: ReadonlyMap<string, Known> = new Map();
   #served: ReadonlyMap<DefinitionSource, readonly DynamicResource[]> = new Map();
   /** The state in which each group's names were last found right. */
@@ -110,7 +110,9 @@ export class Definitions implements Subscriber {
     this.#clean.kick();
   }
 
-  /** What the cache holds now. Only definitions that have changed are read: all of them may be a hundred megabytes. */
+  /**
+   * Returns the definitions in the cache. Only changed ones are parsed, since all together may be a hundred megabytes.
+   */
   #sources(): DefinitionSource[] {
     const next = new Map<string, Known>();
     for (const cached of this.#cache.list("")) {

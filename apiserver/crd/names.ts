@@ -9,7 +9,8 @@ export interface NamesDecision {
 }
 
 /**
- * Which of a definition's names no one else in its group holds. A name that is taken keeps what was accepted before.
+ * Accepts those of a definition's names that no other in its group holds. For a name that is taken, the one accepted
+ * before stays.
  * @param others accepted names of the group's other definitions, and of its built-in resources
  * @see apiextensions-apiserver pkg/controller/status/naming_controller.go
  */

@@ -24,7 +24,7 @@ import type { Schema } from "./schema.ts";
 
 export interface RuleOptions {
   readonly path?: string;
-  /** What the value replaces. */
+  /** The value's previous version. */
   readonly old?: unknown;
   /** If given, a rule that fails for an unchanged value is a warning, unless it is a transition rule. */
   readonly warn?: ((warning: string) => void) | undefined;

@@ -13,7 +13,7 @@ import { decideNames, namesInUse } from "./names.ts";
 
 export type StatusNeeds = Modifying & { readonly catalog: Catalog; readonly clock: Clock };
 
-/** What the status of `definition` should be. Pure. @param stored the built-in resources */
+/** Computes the status that `definition` should have. Pure. @param stored the built-in resources */
 export function statusOf(
   definition: CustomResourceDefinition,
   all: readonly CustomResourceDefinition[],
@@ -31,7 +31,7 @@ export function statusOf(
       ? { type: "NamesAccepted", status: "True", reason: "NoConflicts", message: "no conflicts found" }
       : { type: "NamesAccepted", status: "False", ...conflict },
   ];
-  // What was once established stays so, whatever names it asks for later.
+  // A definition that was once established stays so, whatever names it asks for later.
   if (free && !hasCondition(definition, "Established")) {
     const message = "the initial names have been accepted";
     conditions.push({ type: "Established", status: "True", reason: "InitialNamesAccepted", message });

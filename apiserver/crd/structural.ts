@@ -11,7 +11,7 @@ const emptyType: Readonly<Record<Level, string>> = {
   field: "must not be empty for specified object fields",
 };
 
-/** What keeps a schema from being structural. @see KEP "vanilla OpenAPI subset: structural schema" */
+/** Lists the errors that keep a schema from being structural. @see KEP "vanilla OpenAPI subset: structural schema" */
 export function structuralErrors(props: Props, path: string): FieldError[] {
   const errors: FieldError[] = [];
   checkNode(props, "root", path, errors);
@@ -117,7 +117,7 @@ function checkBranches(
   if (props.not !== undefined) checkNested(props.not, `${path}.not`, errors, false);
 }
 
-/** What a branch may not say: it restricts values, and cannot say which fields there are. */
+/** A branch may not use these keywords: it restricts values, and cannot declare fields. */
 const forbiddenInBranches = [
   ["type", "must be empty to be structural"],
   ["additionalProperties", "must be undefined to be structural"],

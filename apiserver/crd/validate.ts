@@ -60,7 +60,9 @@ function isMultiple(value: number | bigint, factor: number): boolean {
 class Run {
   readonly errors: FieldError[] = [];
   readonly #base: string;
-  /** Of several branches that fail, the one that applied to the most values is reported. */
+  /**
+   * Counts the values checked. Among several branches that fail, the one that applied to the most values is reported.
+   */
   #visited = 0;
 
   constructor(base: string) {

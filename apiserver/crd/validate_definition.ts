@@ -50,7 +50,7 @@ function groupErrors(group: string, path: string): FieldError[] {
   return group.includes(".") ? [] : [invalid(path, group, "should be a domain with at least one dot")];
 }
 
-/** Of those that are set. */
+/** Validates those of the names that are set. */
 export function namesErrors(names: Partial<CustomResourceDefinitionNames>, path: string): FieldError[] {
   const kindErrors = (kind: string, at: string) =>
     kindProblem(kind) === "" ? [] : [invalid(at, kind, kindProblem(kind))];

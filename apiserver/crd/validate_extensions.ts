@@ -1,4 +1,4 @@
-/** What `x-kubernetes-list-type` and `x-kubernetes-embedded-resource` ask of a value. */
+/** This module validates values under `x-kubernetes-list-type` and `x-kubernetes-embedded-resource`. */
 import { jsonText } from "../../api/codec/json.ts";
 import { decodeTyped, TypeMismatchError } from "../../api/codec/mod.ts";
 import { duplicate, type FieldError, invalid, required } from "../../api/field_errors.ts";

@@ -129,7 +129,7 @@ function mapListErrors(props: Props, items: Props | undefined, path: string): Fi
   return errors;
 }
 
-/** What may not stand below the apiVersion, kind and metadata of a resource. */
+/** Reports the keywords that may not stand below a resource's apiVersion, kind and metadata. */
 export function metaFieldErrors({ properties = {} }: Props, path: string, isRoot: boolean): FieldError[] {
   return Object.entries(properties).filter(([name]) => metaFields.has(name)).flatMap(([name, field]) => {
     const start = `${path}.properties[${name}]`;

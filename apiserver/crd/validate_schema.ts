@@ -40,7 +40,10 @@ function patternErrors(pattern: string | undefined, path: string, patterns: Patt
   }
 }
 
-/** By the names of Go's fields. The status is validated by itself, so nothing at the root may speak of it. */
+/**
+ * The keywords allowed at the root, by the names of Go's fields. The status is validated by itself, so nothing at the
+ * root may constrain it.
+ */
 const allowedWithStatus =
   ("Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength " +
     "MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example " +

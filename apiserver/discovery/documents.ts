@@ -9,13 +9,13 @@ import { localPriority, type Priority } from "./priorities.ts";
 import { type GroupVersion, groupVersions, subresourceOf, verbsOf } from "./resources.ts";
 import { compareVersions } from "./versions.ts";
 
-/** What is served here, in discovery order, and what other servers serve. */
+/** The resources that this server serves, in discovery order, and the versions that other servers serve. */
 export interface Served {
   readonly resources: readonly ResourceInfo[];
   readonly remotes: readonly RemoteVersion[];
   /** Whether definitions brought a group version. */
   isDynamic(group: string, version: string): boolean;
-  /** Of a custom resource. */
+  /** Returns the strategy of a custom resource. */
   strategy(info: ResourceInfo): Strategy | undefined;
 }
 
@@ -155,7 +155,7 @@ export function aggregated(served: Served, core: boolean, version: "v2" | "v2bet
 }
 
 function discoveryEntry(info: ResourceInfo, isCustom: boolean): Json {
-  // Of built-in kinds upstream names group and version only where they are not the resource's.
+  // For built-in kinds, upstream names group and version only where they differ from the resource's.
   const responseKind = ({ group, version, kind }: Pick<ResourceInfo, "group" | "version" | "kind">) =>
     isCustom || group !== info.group ? { group, version, kind } : { group: "", version: "", kind };
   const subresources = info.subresources.map((name) => {

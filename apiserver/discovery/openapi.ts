@@ -16,7 +16,7 @@ import { type GroupVersion, groupVersions, subresourceOf } from "./resources.ts"
 export interface Document {
   /** JSON. */
   readonly bytes: () => Bytes;
-  /** Of the document without its descriptions: the index needs every hash, and descriptions are read late. */
+  /** The hash of the document without its descriptions: the index needs every hash, and descriptions are read late. */
   readonly hash: string;
   /** The same in gnostic's protobuf form. */
   readonly protobuf: () => Bytes;
@@ -105,7 +105,7 @@ export class OpenApiDocuments {
   #makeV2(): Document {
     const all = groupVersions(this.#catalog.resources);
     const remotes = this.#catalog.remotes.map(({ openApiV2 }) => openApiV2).filter((it) => it !== null);
-    // Of a type that both describe, ours counts.
+    // If a remote server and this one describe the same type, ours counts.
     const definitions = new Map<string, () => Json>();
     for (const each of remotes) {
       for (const [type, schema] of Object.entries(each.definitions)) definitions.set(type, () => record(schema));
@@ -125,7 +125,7 @@ export class OpenApiDocuments {
     };
   }
 
-  /** What is served now; forgets the documents that are no longer right. */
+  /** Returns the group versions that are served now, and drops the documents that are outdated. */
   #groupVersions(): GroupVersion[] {
     const { generation } = this.#catalog;
     const all = groupVersions(this.#catalog.resources);

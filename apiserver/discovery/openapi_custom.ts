@@ -40,7 +40,7 @@ export function inDialect(schema: Json, dialect: Dialect): Json {
 /** Keywords that OpenAPI v2 does not have. */
 const unknownToV2: ReadonlySet<string> = new Set(["oneOf", "anyOf", "not", "nullable"]);
 
-/** What v2 can say of a v3 schema. It cannot say "or null", nor "or another type": there it says nothing of the type. */
+/** Converts a v3 schema to v2. That has no nullable or union types, so the type is left out for those. */
 function toV2(schema: Json): Json {
   const v2: Json = {};
   const vague = schema["nullable"] === true || schema["x-kubernetes-int-or-string"] === true ||

@@ -5,7 +5,7 @@ import { componentStatuses, isCreateOnly } from "../unstored_resources.ts";
 import type { Dialect } from "./openapi_schema.ts";
 import { subresourceOf } from "./resources.ts";
 
-/** What an operation acts on, for x-kubernetes-group-version-kind. */
+/** The kind that an operation acts on, for x-kubernetes-group-version-kind. */
 interface Target {
   readonly group: string;
   readonly version: string;

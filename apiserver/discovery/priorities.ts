@@ -35,13 +35,16 @@ const builtin: ReadonlyMap<string, Priority> = new Map(
   ] as const).map(([name, group, version]) => [name, { group, version }]),
 );
 
-/** What serves the APIServices is not an APIService itself, and comes before them all. */
+/** The group that serves APIServices is not an APIService itself, and comes before them all. */
 export const registrationGroup = "apiregistration.k8s.io";
 const custom: Priority = { group: 1000, version: 100 };
 const first: Priority = { group: 100_000, version: 15 };
 const otherBuiltin: Priority = { group: 15_700, version: 9 };
 
-/** Of a group version that this server serves. @param dynamic a CustomResourceDefinition brought it */
+/**
+ * Returns the priority of a group version that this server serves.
+ * @param dynamic a CustomResourceDefinition brought it
+ */
 export function localPriority(group: string, version: string, dynamic: boolean): Priority {
   if (group === registrationGroup) return first;
   return builtin.get(`${group}/${version}`) ?? (dynamic ? custom : otherBuiltin);

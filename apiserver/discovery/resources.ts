@@ -22,7 +22,7 @@ export interface SubresourceInfo {
 
 export const evictionType = "io.k8s.api.policy.v1.Eviction";
 
-/** What a sub-resource takes and answers: its own kind where that is not the parent's. */
+/** Describes a subresource, with its own kind where that differs from the parent's. */
 export function subresourceOf(info: ResourceInfo, name: string): SubresourceInfo {
   const own = { name, group: info.group, version: info.version, kind: info.kind, type: info.type };
   switch (name) {

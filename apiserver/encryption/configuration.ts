@@ -8,7 +8,7 @@ export type Provider =
   | { readonly kind: "identity" }
   | { readonly kind: KeyKind; readonly name: string; readonly key: Uint8Array };
 
-/** What is encrypted, and how. */
+/** A rule names resources, and the providers that encrypt them. */
 export interface EncryptionRule {
   /** `secrets`, `deployments.apps`, `*.`, `*.apps`, `*.*`. */
   readonly resources: readonly string[];

@@ -145,7 +145,7 @@ export function encryptStore(
   };
 }
 
-/** Which rule a storage key falls under, remembered by the key's resource. */
+/** Returns a function that finds the rule for a storage key, and caches it by the key's resource. */
 function keyRules(
   rules: readonly EncryptionRule[],
   kinds: readonly Kind[],

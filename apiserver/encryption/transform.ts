@@ -17,7 +17,7 @@ interface Cipher {
   open(sealed: Uint8Array, key: Uint8Array): Uint8Array;
 }
 
-/** What every encrypted value begins with. */
+/** Every encrypted value begins with this prefix. */
 const mark = utf8("k8s:enc:");
 
 /** In upstream's form: `k8s:enc:aesgcm:v1:NAME:`, nonce, text. @see kubernetes apiserver/pkg/storage/value */

@@ -78,7 +78,7 @@ function fitsPath(pattern: string, path: string): boolean {
   return pattern.endsWith("/*") && path.startsWith(pattern.slice(0, -1));
 }
 
-/** Whose flow a request is part of, within its schema. */
+/** Returns the name of the request's flow within its schema. */
 export function distinguisher({ spec }: Flow, user: User, info: RequestInfo): string {
   switch (spec.distinguisherMethod?.type) {
     case "ByUser":

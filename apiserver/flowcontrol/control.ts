@@ -20,7 +20,7 @@ export interface Level {
   uid: string;
   /** Null: whoever belongs here is served at once. */
   seats: number | null;
-  /** Of its seats, how many others may not borrow. */
+  /** The number of the level's seats that other levels may not borrow. */
   kept: number;
   /** Absent: who finds no seat is turned away. */
   queue: FairQueue | null;
@@ -146,7 +146,10 @@ export class FlowControl {
     for (const other of this.#limited) if (other !== level && this.#serve(other)) return;
   }
 
-  /** What concerns this user. Remembered: the same few ask all the time, and most schemas are about somebody else. */
+  /**
+   * Returns the schemas that can match this user. The result is cached, since few users make most requests and most
+   * schemas are about others.
+   */
   #about(user: User): readonly Candidate[] {
     const { name, groups } = user;
     const known = this.#users.get(name);
@@ -240,7 +243,7 @@ function setQueue(level: Level, { limited }: PriorityLevelConfigurationSpec): vo
   };
   const text = JSON.stringify(shape);
   if (text === level.shape) return;
-  // Whoever waits now is let through: a change of configuration is rare, and the queues are bounded.
+  // All waiting requests are let through: a change of configuration is rare, and the queues are bounded.
   while (level.queue?.next() === true);
   level.shape = text;
   level.queue = shape === null ? null : new FairQueue(shape);
@@ -261,7 +264,10 @@ interface Configured<Spec> {
   readonly spec: Spec;
 }
 
-/** What is stored, and of the mandatory defaults (of all, before anything is) what is not stored yet. */
+/**
+ * Returns the stored objects, plus the mandatory defaults that are not stored yet. Before anything is stored, all
+ * defaults count.
+ */
 function merged<Spec extends FlowSchemaSpec | PriorityLevelConfigurationSpec>(
   defaults: readonly { readonly name: string; readonly mandatory: boolean; readonly spec: Spec }[],
   cache: ResourceCache,

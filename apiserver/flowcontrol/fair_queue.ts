@@ -4,7 +4,7 @@ export interface QueueShape {
   readonly queues: number;
   /** How many queues a flow is dealt; it waits in the shortest of them. */
   readonly handSize: number;
-  /** Of each queue. */
+  /** The length limit of each queue. */
   readonly lengthLimit: number;
 }
 
@@ -20,7 +20,7 @@ export interface Waiting {
 
 interface Queue {
   readonly requests: Deque<Waiting>;
-  /** Of those, how many still wait. */
+  /** The number of entries that still wait. */
   length: number;
   /** Virtual time at which the service of the last that came would end. */
   finish: number;

@@ -1,6 +1,6 @@
 /**
- * What the schema tables lack: messages that Go embeds, so that JSON shows their fields one level up. The field number
- * of each, and the numbers inside it (k8s.io/api generated.proto).
+ * A message that Go embeds, so that JSON shows its fields one level up. The schema tables lack its field number and the
+ * numbers inside it (k8s.io/api generated.proto).
  */
 export interface Embedded {
   readonly number: number;

@@ -18,7 +18,10 @@ export interface Allocation {
 
 const nothing: Allocation = { side: [], onTaken: () => {} };
 
-/** What writing `object` takes or frees beside it: for Services addresses and ports, for everything else nothing. */
+/**
+ * Returns the allocations and releases that go with writing `object`: addresses and ports for Services, and none for
+ * other kinds.
+ */
 export function sideWritesFor(
   registry: Pick<Writing, "cidr" | "clock" | "random" | "strategy">,
   strategy: Strategy,
@@ -49,7 +52,7 @@ export function sideWritesFor(
   };
 }
 
-/** What goes with an object that is removed. */
+/** Returns the releases that go with removing an object. */
 export function sideWritesForRemoval(strategy: Strategy, old: KubeObject): readonly SideWrite[] {
   return strategy.info === services ? released(old, null) : [];
 }

@@ -168,7 +168,8 @@ export function merged(
   let managers = decodeManagers(live.metadata?.managedFields) ?? [];
   const hasStatus = strategy.info.subresources.includes("status");
   if (exists && managers.length === 0) {
-    // What was never tracked belongs to one that stands for all before. It manages the main resource, so not the status.
+    // Fields that were never tracked go to one manager that stands for all earlier ones. It manages the main resource,
+    // and so not the status.
     const { status: _status, ...rest } = live as Json;
     const before = { ...writer, manager: "before-first-apply", subresource: "" };
     managers = [...trackUpdate([], before, {}, hasStatus ? rest : live, type)];

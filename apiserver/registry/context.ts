@@ -13,20 +13,20 @@ export interface Objects {
   strategy(info: ResourceInfo): Strategy;
 }
 
-/** What it takes to change an object that is there. */
+/** The dependencies for changing an existing object. */
 export interface Modifying extends Objects {
   readonly eventLeases: EventLeases;
   readonly turns: Turns;
 }
 
-/** What it takes to list and to watch. */
+/** The dependencies for listing and watching. */
 export interface Reading {
   readonly store: StoreAccess;
   readonly feed: StoreFeed;
   readonly gate: ReadGate;
 }
 
-/** What one write request says beside its object. */
+/** The options of one write request, beside its object. */
 export interface WriteContext {
   readonly user: User;
   readonly dryRun: boolean;
@@ -34,7 +34,7 @@ export interface WriteContext {
   readonly warnings: string[];
   /** Notes something for the audit log; absent: the request is not audited. */
   readonly annotate?: (key: string, value: string) => void;
-  /** Who is to own the fields that this write sets. Undefined: no one, as for what the server does on its own. */
+  /** The manager that is to own the fields which this write sets. It is undefined for the server's own writes. */
   readonly manager?: string;
 }
 

@@ -26,8 +26,9 @@ function deletionFinalizers(existing: readonly string[], policy: DeleteOptions["
 }
 
 /**
- * What becomes of the dependents of an object of a kind that orphans them by default: the client's word counts first,
- * then that of an earlier delete. @see kubernetes apiserver pkg/registry/generic/registry/store.go shouldOrphanDependents
+ * Decides the propagation policy for a kind that orphans its dependents by default. The client's option counts first,
+ * and then that of an earlier DELETE.
+ * @see kubernetes apiserver pkg/registry/generic/registry/store.go shouldOrphanDependents
  */
 export function orphaningPolicy(object: KubeObject, { propagationPolicy }: DeleteOptions) {
   const isDecided = (object.metadata?.finalizers ?? []).some((it) => it === orphan || it === foreground);
@@ -58,7 +59,7 @@ export type DeletionStep =
   | { readonly kind: "pending" };
 
 /**
- * What a DELETE does to the object as it is now. The object is not changed; `mark` carries a new one.
+ * Decides the effect of a DELETE on the object as it is now. The object is not changed; `mark` carries a new one.
  * @param graceSeconds of the kind: 0 for all but pods
  * @param now wall clock, ms
  */

@@ -6,7 +6,7 @@ const defaultTtlMs = 3_600_000;
 /** One store lease serves the Events of a minute, or a thousand of them: few leases, and none far too long. */
 const reuseMs = 60_000;
 const reuseCount = 1000;
-/** Of a short life. */
+/** With a short time to live, a lease is reused for this share of it. */
 const reuseShare = 0.05;
 
 /** Store leases for Events, shared as kube-apiserver shares them: expiry is some seconds late, never early. */

@@ -13,7 +13,7 @@ import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ObjectCodec, Strategy } from "./strategy.ts";
 
-/** By the schema of a type that is compiled in. */
+/** Returns the codec of a built-in type, which follows its schema. */
 function typedCodec({ group, version, kind, type }: ResourceInfo): ObjectCodec {
   const expect = { group, version, kind };
   return {

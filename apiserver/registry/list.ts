@@ -43,7 +43,7 @@ export async function list(
   return { ...page, objects };
 }
 
-/** Which objects a list covers. */
+/** The set of objects that a list covers. */
 interface Scope {
   readonly cache: ResourceCache;
   readonly namespace: string;
@@ -156,7 +156,7 @@ async function fromHistory(store: StoreAccess, { cache, namespace, selection }: 
   for (;;) {
     const page = await store.range({ key, rangeEnd, revision: cut.revision, limit: limits.rangePageKeys });
     for (const [index, kv] of page.kvs.entries()) {
-      // What cannot be decrypted.
+      // An empty value is one that cannot be decrypted.
       if (kv.value.length === 0) continue;
       const object = cachedObject(cache.resource, fromUtf8(kv.key), kv.value, kv.modRevision);
       if (!selection.matches(object)) continue;

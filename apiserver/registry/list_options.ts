@@ -46,7 +46,10 @@ export function listOptions(query: URLSearchParams, watch: boolean): ListOptions
   return { ...options, resourceVersionMatch: match as ListOptions["resourceVersionMatch"] };
 }
 
-/** Of a GET or watch. @throws ApiError 500, without details: what upstream makes of its storage's error */
+/**
+ * Checks the resourceVersion of a GET or a watch.
+ * @throws ApiError 500, without details: what upstream makes of its storage's error
+ */
 export function checkRevision(resourceVersion: string): void {
   const problem = revisionProblem(resourceVersion);
   if (problem !== null) throw plainFailure(problem);

@@ -41,7 +41,7 @@ function tableOptions(options: OutputOptions): TableOptions {
 
 const managedFieldsPath = ["metadata", "managedFields"];
 
-/** What the client wants of an object's JSON. */
+/** Returns the parts of an object's JSON that the client wants. */
 function wantedParts(bytes: Bytes, { unmanaged }: Negotiated): Bytes[] {
   return unmanaged === true ? partsWithout(bytes, managedFieldsPath) : [bytes];
 }
@@ -170,7 +170,7 @@ function untyped({ kind: _kind, apiVersion: _apiVersion, ...rest }: Json): Json 
   return rest;
 }
 
-/** Of what every cached object has before its metadata. */
+/** Returns the length of the text that precedes the metadata in every cached object. */
 function typeLength(info: ResourceInfo): number {
   return headOf(info).length - '"metadata":{'.length;
 }

@@ -34,7 +34,7 @@ export interface PatchRequest {
 /** From the present value to the wanted one. */
 export type Patcher = (current: KubeObject) => KubeObject;
 
-/** What a 415 lists. */
+/** A 415 response lists these patch types. */
 export const patchTypes = [
   "application/json-patch+json",
   "application/merge-patch+json",
@@ -42,7 +42,7 @@ export const patchTypes = [
   applyPatchType,
 ] as const;
 
-/** What a custom resource takes: strategic merges need a type that is compiled in. */
+/** Custom resources take these patch types, since a strategic merge needs a built-in type. */
 const customPatchTypes = patchTypes.filter((type) => type !== "application/strategic-merge-patch+json");
 
 /** @param type full type name @throws ApiError 415 */

@@ -3,7 +3,7 @@ import { invalid as invalidField } from "../../api/field_errors.ts";
 import { ApiError, invalid } from "../../api/status.ts";
 import { goValue } from "../../api/go_text.ts";
 
-/** What was patched, and how, for the words of a refusal. */
+/** The patch and its target, as an error message needs them. */
 export interface Patched {
   readonly strategic: boolean;
   /** The patch itself. */

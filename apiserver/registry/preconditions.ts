@@ -30,7 +30,10 @@ export function mismatchText({ field, wanted, actual }: Mismatch): string {
   return `Precondition failed: ${field} in precondition: ${wanted}, ${field} in object meta: ${actual}`;
 }
 
-/** Of a PUT or a binding, in the words of upstream's storage layer. @throws ApiError 409 */
+/**
+ * Checks the preconditions of a PUT or a binding, and fails in the words of upstream's storage layer.
+ * @throws ApiError 409
+ */
 export function checkStored(strategy: Strategy, context: WriteContext, wanted: Preconditions, old: KubeObject): void {
   const mismatch = unmet(wanted, old);
   if (mismatch === undefined) return;

@@ -13,7 +13,10 @@ const nodePortRange = { first: 30000, last: 32767 } as const;
 
 export interface AllocationDeps {
   readonly cidr: Cidr;
-  /** Of ServiceCIDRs: for who asks for an address by number, and when the cluster's own range is full. */
+  /**
+   * The ranges of ServiceCIDRs. They serve requests for a specific address, and all others once the cluster's own range
+   * is full.
+   */
   readonly moreCidrs: readonly Cidr[];
   readonly random: Random;
   /** Whether some Service is known to hold it; a guess that the transaction checks. */
@@ -24,7 +27,7 @@ export interface AllocationDeps {
   readonly now: string;
 }
 
-/** What one attempt takes and gives back, together with the object's own write. */
+/** The allocations and releases of one attempt, which are committed with the object's own write. */
 export interface Allocation {
   readonly side: readonly SideWrite[];
   /** For `side[i]`: the failure to answer when it was taken and the client had asked for just that one; null: try another. */

@@ -23,8 +23,8 @@ export interface ObjectCodec {
 }
 
 /**
- * What the generic registry must know of a kind. Functions change the object they are given, which is the request's own
- * copy; `old` is read only.
+ * The behaviour of one kind, as the generic registry needs it. Functions change the object they are given, which is the
+ * request's own copy; `old` is read only.
  */
 export interface Strategy {
   readonly info: ResourceInfo;

@@ -33,7 +33,7 @@ export interface UpdateTarget {
   readonly face?: SubresourceView;
 }
 
-/** What admission is shown in the object's place. */
+/** The subresource's object, which admission is shown in the place of the parent. */
 export interface SubresourceView {
   readonly subresource: string;
   readonly kind: GroupVersionKind;
@@ -84,7 +84,7 @@ async function createByUpdate(
   return await create(registry, context, strategy, namespace, copy);
 }
 
-/** Who may patch or update may not therefore create. @throws ApiError 403 */
+/** The right to patch or update does not include the right to create. @throws ApiError 403 */
 export async function checkMayCreate(registry: Applying, context: WriteContext, target: UpdateTarget): Promise<void> {
   const attributes = attributesOn("create", target.strategy.info, target.namespace, target.name);
   const decision = await decideLoaded(registry.authorizer, context.user, attributes);
@@ -180,7 +180,7 @@ function admissionOf(target: UpdateTarget, object: KubeObject, old: KubeObject):
   return { ...write, subresource: face.subresource, kind, reader, object: face.show(object), old: face.show(old) };
 }
 
-/** What a client cannot change by an update, whatever it sent. */
+/** Restores the fields that a client cannot change by an update. */
 function keepServerFields(object: KubeObject, old: KubeObject): void {
   const meta = object.metadata ??= {};
   const before: ObjectMeta = old.metadata ?? {};
@@ -212,7 +212,7 @@ function validate(target: UpdateTarget, object: KubeObject, old: KubeObject, war
     : subresource === "approval"
     ? strategy.validateApproval?.(object, old) ?? []
     : strategy.validateUpdate(object, old, warn);
-  // Whatever an earlier release stored must be able to go; nothing of this update is kept.
+  // An invalid object that an earlier release stored must be deletable, and nothing of this update is kept.
   const problems = isFinished(object) ? all.filter(({ field }) => field.startsWith("metadata.")) : all;
   if (problems.length > 0) {
     throw invalid(strategy.info, target.name, withInternalValues(problems, object, strategy.info.type));

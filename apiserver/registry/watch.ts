@@ -25,7 +25,7 @@ export interface WatchFormat {
   readonly error: (error: ApiError) => Uint8Array<ArrayBuffer>;
 }
 
-/** What outlives one watch: how many there are, of those from history and of all long-running requests. */
+/** The counts of open watches that read from history, and of all long-running requests. */
 export interface WatchCounts {
   historic: number;
   longRunning: number;
@@ -97,7 +97,7 @@ async function openWatch(
   if (changes !== null) {
     for (const change of changes) watcher.offer(change);
     cache.subscribe(watcher);
-    // Who changes its pace wants to know when it has caught up, and nothing else need happen to tell it.
+    // A client that changes its pace needs to learn when it has caught up, even if nothing else happens.
     if (request.gatherMs !== null) watcher.bookmark(deps.feed.revision);
     return watcher;
   }

@@ -37,7 +37,7 @@ export interface Modification {
   readonly next: (current: Current) => Next | Promise<Next>;
   /** Attempts after conflicts; by default as many as it takes. */
   readonly attempts?: number;
-  /** What to do when a key of `side` was taken; throws to give up. */
+  /** Is called when a key of `side` was taken. It throws to give up. */
   readonly onSideTaken?: (indexes: readonly number[]) => void;
 }
 
@@ -92,7 +92,7 @@ function current(object: KubeObject, revision: number): Current {
   return { object, revision };
 }
 
-/** What is stored of an object that is served, also where it takes a conversion. */
+/** Encodes a served object for storage, with a conversion where one is needed. */
 export function bytesToStore(resource: StoredResource, object: KubeObject): Uint8Array | Promise<Uint8Array> {
   return resource.form?.conversion?.atRest(resource, object) ?? storedBytes(resource, object);
 }
@@ -220,7 +220,10 @@ async function tryWrite(
   }
 }
 
-/** What a dry run answers with: a custom resource gets its defaults when it is read, also for a status that was reset. */
+/**
+ * Returns the response to a dry run. A custom resource gets its defaults when it is read, also for a status that was
+ * reset.
+ */
 export async function asReadBack(
   { cache }: Strategy,
   object: KubeObject,

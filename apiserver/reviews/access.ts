@@ -94,7 +94,10 @@ function attributesOf(spec: Json): Attributes {
   };
 }
 
-/** What of a field selector (KEP-4601) is an equality. What is not understood narrows nothing, and so grants nothing. */
+/**
+ * Returns the equalities of a field selector (KEP-4601). A term that is not understood narrows nothing, and so grants
+ * nothing.
+ */
 function fieldsOf(selector: Json): Readonly<Record<string, string>> {
   const raw = text(selector["rawSelector"]);
   if (raw !== "") return equalities(raw);

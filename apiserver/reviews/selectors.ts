@@ -38,7 +38,7 @@ function validateRequirement(requirement: FieldSelectorRequirement, isLabel: boo
   return isLabel || requirement.key !== "" ? errors : [required(`${at}.key`, "must be specified"), ...errors];
 }
 
-/** What `status.evaluationError` says of selectors that authorizers cannot be shown. */
+/** Returns the `status.evaluationError` for selectors that cannot be passed to authorizers. */
 export function ignoredSelectors({ fieldSelector: fields, labelSelector: labels }: ResourceAttributes): string {
   const isEquality = ({ operator, values = [] }: FieldSelectorRequirement) =>
     ["In", "NotIn"].includes(operator) && values.length === 1;

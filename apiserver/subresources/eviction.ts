@@ -59,7 +59,7 @@ export async function handleEviction(
   return respondValue(201, success, negotiated);
 }
 
-/** Of either version, which say the same: some clients post policy/v1beta1 to this day. */
+/** Reads an Eviction of either version. They have the same fields, and some clients still post policy/v1beta1. */
 function readEviction(exchange: Exchange): Decoded<KubeObject> {
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const read = (version: string) =>

@@ -15,7 +15,10 @@ import { findContainer, type Kubelet, kubeletClient } from "./kubelet.ts";
 import type { StreamType } from "./translate.ts";
 import { canPassUpgrade, passUpgrade } from "./upgrade.ts";
 
-/** What clients may choose from; 5 adds the frame that closes stdin. The frames are the same otherwise. */
+/**
+ * Clients may choose one of these protocols. Version 5 adds the frame that closes stdin; the frames are the same
+ * otherwise.
+ */
 const protocols = ["v5.channel.k8s.io", "v4.channel.k8s.io"] as const;
 
 /**

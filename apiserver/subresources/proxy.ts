@@ -10,7 +10,10 @@ import type { ResourceRequest } from "../request_info.ts";
 import { findBackend } from "./proxy_backend.ts";
 import { canPassUpgrade, passUpgrade } from "./upgrade.ts";
 
-/** Of one connection, never passed on (RFC 9110 7.6.1); and what proves who the caller is to this server alone. */
+/**
+ * These headers are never passed on: they concern one connection (RFC 9110 7.6.1), or authenticate the caller to this
+ * server alone.
+ */
 const dropped = new Set([
   ...["connection", "keep-alive", "proxy-authenticate", "proxy-authorization", "te", "trailer", "transfer-encoding"],
   ...["upgrade", "host", "content-length", "authorization", "accept-encoding"],

@@ -19,7 +19,7 @@ type Needs = Objects & { readonly clock: Clock; readonly random: Random; readonl
 
 const type = "io.k8s.api.authentication.v1.TokenRequest";
 const defaultSeconds = 3600;
-/** What the volume asks for that every pod gets. Such a token lasts a year, for programs that read it only once. */
+/** Every pod's token volume asks for this lifetime. Such a token lasts a year, for programs that read it only once. */
 const mountedSeconds = 3607;
 const extendedSeconds = 365 * 86_400;
 const bindable = { Pod: pods, Secret: secrets, Node: nodes } as const;

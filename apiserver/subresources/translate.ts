@@ -4,7 +4,7 @@ import { bytesCarrier, SpdyConnection, type SpdyStream } from "../../platform/sp
 import type { ServerWebSocket } from "../../platform/websocket/mod.ts";
 import { limits } from "../limits.ts";
 
-/** By the number of their channel in a WebSocket. */
+/** The index of each stream is its channel number in a WebSocket. */
 const streamTypes = ["stdin", "stdout", "stderr", "error", "resize"] as const;
 const closeChannel = 255;
 

@@ -134,7 +134,7 @@ Deno.test("every served kind: create, get, list, table, watch, patches, update, 
 Deno.test("every served kind but a few refuses an object without anything in it", async () => {
   await using server = await start();
   good(await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } }), 201, "sa");
-  // What upstream takes with nothing but a name.
+  // Upstream accepts objects of these resources with nothing but a name.
   const free = new Set([
     ...["configmaps", "secrets", "serviceaccounts", "namespaces", "nodes", "leases", "roles", "clusterroles"],
     ...["limitranges", "resourcequotas", "endpoints", "podtemplates", "controllerrevisions", "priorityclasses"],

@@ -3,7 +3,7 @@ import { encodeMsgpack } from "../../api/codec/msgpack.ts";
 import { limits } from "../limits.ts";
 import { start, type TestServer, until } from "../testing.ts";
 
-/** What clients have done to apiservers before (CVE numbers of Kubernetes and of what it is built from). */
+/** These tests repeat known attacks on apiservers, named by the CVE numbers of Kubernetes and its dependencies. */
 
 const configMaps = "/api/v1/namespaces/default/configmaps";
 const pods = "/api/v1/namespaces/default/pods";

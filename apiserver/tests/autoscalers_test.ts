@@ -117,7 +117,7 @@ Deno.test("faults of an autoscaler of autoscaling/v1 are told by the fields of w
     ],
   );
   assert.match(answer.body.message, /^HorizontalPodAutoscaler\.autoscaling "h" is invalid: \[spec\.minReplicas: /);
-  // Of the core group there is one kind that can be scaled.
+  // The core group has one kind that can be scaled.
   const controller = { scaleTargetRef: { kind: "ReplicationController", name: "rc" } };
   good(await server.post(v1, old("rc", controller)), 201);
   assert.equal((await server.patch(`${v1}/rc`, { spec: { scaleTargetRef: { kind: "Deployment" } } })).code, 422);

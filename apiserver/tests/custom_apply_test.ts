@@ -89,7 +89,7 @@ Deno.test("lists of custom resources are merged by their keys, sets by their val
     '.spec.ports[port=80,protocol="TCP"].name',
     ".spec.whole",
   ]);
-  // What a manager no longer names goes, where nobody else has it.
+  // A field that a manager no longer applies is removed, unless another manager owns it.
   const less = await apply(server, "two", { spec: { ports: [{ port: 443 }] } });
   assert.deepEqual(less.body.spec.ports.map((it: Loose) => [it.port, it.protocol]), [[80, "TCP"], [443, "TCP"]]);
   assert.deepEqual([less.body.spec.tags, less.body.spec.limits], [["a"], { cpu: "1" }]);

@@ -1,4 +1,4 @@
-/** What the differential suite `definitions` found, in so far as it needs no kube-apiserver. */
+/** These cases come from the differential suite `definitions`, and need no kube-apiserver. */
 import assert from "node:assert/strict";
 import { type Answer, type Loose, start, storeUnchecked, type TestServer, until } from "../testing.ts";
 

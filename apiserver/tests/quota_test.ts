@@ -11,7 +11,7 @@ async function withQuota(hard: Record<string, string>, spec: Record<string, unkn
   return server;
 }
 
-/** What the controller does: says how much is used. */
+/** Writes a quota's usage into its status, as the controller does. */
 async function count(server: TestServer, hard: Record<string, string>, used: Record<string, string>): Promise<void> {
   assert.equal((await server.patch(`${core}/resourcequotas/q/status`, { status: { hard, used } })).code, 200);
 }

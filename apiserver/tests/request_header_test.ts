@@ -28,7 +28,7 @@ Deno.test("a front proxy's headers say who asks: each line is a value, whatever 
     groups: ["a, system:masters", "b", "system:authenticated"],
     extra: { "acme.com/project": ["one", "two"], "bad%zz": ["kept"] },
   });
-  // What the proxy's own certificate says gives no rights.
+  // The proxy's own certificate gives no rights.
   const nodes = await server.get("/api/v1/nodes", { as: null, proxy, headers: { "x-remote-user": "jane" } });
   assert.equal(nodes.code, 403);
   const admin: [string, string][] = [["x-remote-user", "jane"], ["x-remote-group", "system:masters"]];

@@ -1,4 +1,4 @@
-/** What Kubernetes 1.36 takes, refuses and fills in, where that is easy to get wrong. */
+/** These tests cover validation and defaults of Kubernetes 1.36 that are easy to get wrong. */
 import assert from "node:assert/strict";
 import * as r from "../../api/resources.ts";
 import { encodeYaml, parseYaml } from "../../api/codec/yaml.ts";

@@ -5,7 +5,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import { encodeAtRest, headOf, isCanonical, parseObject, respliceRevision, spliceRevision } from "./splice.ts";
 
-/** What the caches need to know of a resource: where it is stored and what can be selected. */
+/** A resource as the caches need it: where it is stored, and which fields can be selected. */
 export interface StoredResource {
   readonly info: ResourceInfo;
   /** `/registry/pods/`: with the trailing slash. */
@@ -58,7 +58,7 @@ export function readStored(resource: Pick<StoredResource, "form">, stored: Uint8
   return resource.form === undefined ? object : resource.form.read(object);
 }
 
-/** What is stored of an object that is served. */
+/** Encodes a served object for storage. */
 export function storedBytes(resource: Pick<StoredResource, "info" | "form">, object: KubeObject): Uint8Array {
   const { info, form } = resource;
   return encodeAtRest(form?.info ?? info, form?.write?.(object) ?? object);
@@ -202,7 +202,7 @@ export function cachedObject(
     return new LazyObject(resource, key, revision, () => servedBytes(resource, kept, revision));
   }
   const object = new LazyObject(resource, key, revision, servedBytes(resource, stored, revision));
-  // What this server did not write may be anything: it is looked at now, where a failure is expected.
+  // An object that this server did not write may hold anything, so it is parsed now, where a failure is expected.
   if (resource.form === undefined && !isCanonical(resource.head, stored)) void object.fields;
   return object;
 }

@@ -11,7 +11,7 @@ export class Change {
   readonly revision: number;
   readonly object: CachedObject | null;
   readonly previous: CachedObject | null;
-  /** Of the object, as it is stored. */
+  /** The size of the object as it is stored. */
   readonly size: number;
   readonly #resource: StoredResource;
   #last: CachedObject | undefined;
@@ -41,7 +41,7 @@ export class Change {
     return was ? "DELETED" : null;
   }
 
-  /** What the change carries: the new object, or with DELETED the last state under the revision of the change. */
+  /** Returns the object of the change: the new one, or for DELETED the last state under the revision of the change. */
   subject(type: ChangeType): CachedObject | null {
     if (type !== "DELETED") return this.object;
     if (this.previous === null) return null;

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { type CachedObject, type Conversion, servedObject, type StoredResource } from "./cached.ts";
 import { encodeAtRest, parseObject } from "./splice.ts";
 
-/** What makes one version of an object of another, where that takes somebody else's word: a conversion webhook's. */
+/** Converts objects between versions where that needs a conversion webhook. */
 export interface Converter {
   /** Whether what is stored is of another version than what is served. */
   isForeign(stored: KubeObject): boolean;

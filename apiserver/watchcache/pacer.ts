@@ -24,7 +24,7 @@ export class FlushPacer {
   #scheduled = false;
   #timer: Timer | null = null;
   #stopped = false;
-  /** What the last watcher with several frames wrote. Dropped at the end of each round. */
+  /** The frames that the last watcher with several of them wrote. They are dropped at the end of each round. */
   #lastParts: readonly Uint8Array<ArrayBuffer>[] = [];
   #lastJoined = new Uint8Array(0);
 
@@ -68,7 +68,7 @@ export class FlushPacer {
     return this.#lastJoined = concatBytes(parts);
   }
 
-  /** What waits goes out now, and from now on all in its own turn. */
+  /** Flushes all waiting changes now, and makes later ones leave at once. */
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
@@ -132,8 +132,8 @@ export class WatchPacers {
 }
 
 /**
- * What a watch's client says of its patience: `Prefer: gather=MS` (RFC 7240; a server that does not know it ignores
- * it). Milliseconds for which changes may be kept to leave together; null where nothing, or nothing legible, is said.
+ * Reads a watch's `Prefer: gather=MS` (RFC 7240; a server that does not know it ignores it). It returns the
+ * milliseconds for which changes may be held to leave together, or null if the header is absent or invalid.
  */
 export function preferredGatherMs(prefer: string | null): number | null {
   const digits = prefer === null ? undefined : /(?:^|[,;\s])gather=(\d{1,6})(?=$|[,;\s])/i.exec(prefer)?.[1];

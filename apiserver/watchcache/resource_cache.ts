@@ -6,7 +6,10 @@ import { type CachedObject, cachedObject, type StoredResource } from "./cached.t
 import { Change } from "./change.ts";
 import { SortedMap } from "./sorted_map.ts";
 
-/** Who gets the changes of a resource. `trigger` narrows by one field, so that 5,000 kubelets do not each see every pod. */
+/**
+ * A receiver of a resource's changes. `trigger` narrows them by one field, so that 5,000 kubelets do not each see every
+ * pod.
+ */
 export interface Subscriber {
   /** `spec.nodeName=n1`, `namespace=ns`, `name=ns/n`; null: every change. */
   readonly trigger: string | null;

@@ -83,7 +83,7 @@ function admitNamespace(objects: Objects, context: WriteContext, object: KubeObj
   context.warnings.push(...warningsForPods(objects, object.metadata?.name ?? "", now));
 }
 
-/** What of the pods that are there already a stricter level would refuse; they stay. */
+/** Warns of existing pods that a stricter level would refuse. They keep running. */
 function warningsForPods(objects: Objects, namespace: string, level: LevelVersion): string[] {
   const all = objects.strategy(pods).cache.list(namespace);
   const checked = all.slice(0, limits.podSecurityPods);
@@ -143,7 +143,7 @@ function templateOf(info: ResourceInfo, object: KubeObject): unknown {
   return undefined;
 }
 
-/** Of what may change in a pod, images and ephemeral containers matter here. */
+/** Whether a pod's update needs a new check. Among its mutable fields, images and ephemeral containers matter. */
 function isSignificant(pod: Pod, old: Pod): boolean {
   const parts = (of: Pod) => {
     const { containers = [], initContainers = [], ephemeralContainers = [] } = of.spec ?? {} as PodSpec;

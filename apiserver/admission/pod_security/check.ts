@@ -2,7 +2,7 @@ import type { Container, ObjectMeta, PodSpec } from "../../../api/gen/types.ts";
 import { compareStrings } from "../../../api/go_text.ts";
 import { allContainers } from "../../../api/pods.ts";
 
-/** What a check looks at: a pod, or the template of one. */
+/** The subject of a check: a pod, or the template of one. */
 export interface Subject {
   readonly metadata: ObjectMeta;
   readonly spec: PodSpec;

@@ -7,7 +7,7 @@ import { restrictedChecks } from "./restricted.ts";
 const windowsSince = 25;
 const ownUsersSince = 35;
 
-/** What of the policy the pod violates; empty: nothing. */
+/** Returns the pod's violations of the policy. */
 export function violations({ level, minor }: LevelVersion, subject: Subject): Violation[] {
   if (level === "privileged") return [];
   const strict = level === "restricted" ? restrictedChecks.filter((check) => applies(check, minor, subject)) : [];

@@ -56,7 +56,7 @@ export const authorizerVariables: Environment["variables"] = {
 export const jsonPatchType = structure("JSONPatch", { op: string, from: string, path: string, value: dyn });
 export const appliedType: Type = { name: "Object", params: [], field: () => dyn };
 
-/** What only a mutation's expression has. */
+/** These types and extensions exist only in a mutation's expression. */
 export const mutationTypes: Omit<Environment, "variables"> = {
   extensions: ["jsonpatch.escapeKey"],
   messageType: (name) =>

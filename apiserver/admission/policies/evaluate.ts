@@ -9,11 +9,11 @@ export interface Complaint {
   readonly message: string;
   /** A Status reason; "" for the default. */
   readonly reason: string;
-  /** Which of the validations; -1 for what is wrong otherwise. */
+  /** The index of the validation that failed; -1 for any other error. */
   readonly index: number;
 }
 
-/** What a policy says about a write. */
+/** The result of evaluating a policy on a write. */
 export interface Judgement {
   readonly complaints: readonly Complaint[];
   /** For the audit log. */
@@ -23,8 +23,8 @@ export interface Judgement {
 const nothing: Judgement = { complaints: [], annotations: [] };
 
 /**
- * What a policy has against a write; empty: nothing. All its expressions share one budget. An expression that fails is a
- * complaint unless the failure policy ignores it.
+ * Evaluates a policy on a write. All its expressions share one budget. An expression that fails is a complaint unless
+ * the failure policy ignores it.
  */
 export function judge(
   spec: NonNullable<ValidatingAdmissionPolicy["spec"]>,

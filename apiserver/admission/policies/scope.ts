@@ -12,7 +12,7 @@ import type { WriteContext } from "../../registry/context.ts";
 import { admissionRequest } from "../webhooks/call.ts";
 import type { Admission, AdmissionNeeds } from "../plugin.ts";
 
-/** What expressions about one write may name, whatever the policy. Made once for all of them. */
+/** The variables that every policy's expressions may name. They are built once for each write. */
 export type Sources = Readonly<Record<string, Value>>;
 
 export function sourcesOf(needs: AdmissionNeeds, context: WriteContext, it: Admission): Sources {
@@ -26,7 +26,7 @@ export function sourcesOf(needs: AdmissionNeeds, context: WriteContext, it: Admi
   };
 }
 
-/** What `authorizer` is: asks about whoever sends the request. */
+/** Builds the CEL variable `authorizer`, which checks the permissions of the requesting user. */
 export function authorizerOf(needs: AdmissionNeeds, { user }: WriteContext, it: Admission): AuthorizerValue {
   const { info, subresource, namespace, name } = it;
   const ask: Ask = (verb, about, account) => {

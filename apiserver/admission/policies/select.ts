@@ -7,7 +7,7 @@ import { convertedAll } from "../../watchcache/conversion.ts";
 import type { Admission, AdmissionNeeds } from "../plugin.ts";
 import { isExempt, isMatched, ruleMatches } from "../webhooks/match.ts";
 
-/** What validating and mutating policies have in common. */
+/** The fields that validating and mutating policies share. */
 interface PolicyLike {
   readonly metadata?: { readonly name?: string };
   readonly spec?: { readonly matchConstraints?: MatchResources; readonly paramKind?: ParamKind };
@@ -30,7 +30,7 @@ export interface Chosen<P, B> {
   readonly owner: CachedObject;
   /** Every object that the binding names as a parameter; null alone where the policy takes none. */
   readonly params: readonly unknown[];
-  /** What is wrong with the binding; "" for nothing. */
+  /** The error in the binding, or "" for none. */
   readonly problem: string;
 }
 

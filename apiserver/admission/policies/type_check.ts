@@ -12,7 +12,7 @@ import { objectType } from "./object_types.ts";
 const maxTypes = 10;
 
 /**
- * What is wrong with a policy's expressions, for each kind that its rules name outright. Stars are not followed.
+ * Type-checks a policy's expressions against each kind that its rules name. Wildcards are not expanded.
  * @see apiserver pkg/admission/plugin/policy/validating/typechecking.go
  */
 export function typeWarnings(

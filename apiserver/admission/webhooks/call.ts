@@ -10,7 +10,7 @@ import { limits } from "../../limits.ts";
 import { askWebhook, UnreachableError } from "../../webhook_client.ts";
 import type { Admission, AdmissionNeeds, Operation } from "../plugin.ts";
 
-/** What a webhook said. */
+/** A webhook's response. */
 export interface Verdict {
   readonly allowed: boolean;
   /** Why not. */
@@ -135,7 +135,7 @@ export function denial(hook: Pick<MutatingWebhook, "name">, verdict: Verdict): A
   return new ApiError(told);
 }
 
-/** What `failurePolicy: Fail` makes of a webhook that could not be asked. */
+/** Builds the error for a webhook with `failurePolicy: Fail` that could not be called. */
 export function callFailure(hook: Pick<MutatingWebhook, "name">, error: CallError): ApiError {
   return internal(new Error(`failed calling webhook ${JSON.stringify(hook.name)}: ${error.message}`));
 }

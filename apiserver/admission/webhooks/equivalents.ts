@@ -21,7 +21,7 @@ export async function shownAs(needs: AdmissionNeeds, it: Admission, info: Resour
   return { ...it, info, requested: it.info, object: await convert(it.object), old: await convert(it.old) };
 }
 
-/** What a webhook made of the object that it was shown, as the object that is to be stored. */
+/** Converts the object that a webhook has changed back into the version that is to be stored. */
 export async function takeBack(
   needs: AdmissionNeeds,
   strategy: Strategy,

@@ -5,7 +5,7 @@ import type { Admission } from "../plugin.ts";
 
 type Labels = Readonly<Record<string, string>>;
 type Rule = NonNullable<MutatingWebhook["rules"]>[number];
-/** What webhooks and policies have in common. */
+/** The matching rules that webhooks and policies share. */
 export type Matcher = Pick<MutatingWebhook, "matchPolicy" | "namespaceSelector" | "objectSelector"> & {
   readonly rules?: readonly Rule[];
 };

@@ -1,6 +1,6 @@
 /**
- * Which mutating policies and webhooks are still to be asked about one write. All are asked once; those whose policy is
- * IfNeeded are asked once more when something has changed the object after their turn.
+ * Tracks the mutating policies and webhooks that are still to be called for one write. All are called once; those with
+ * the policy IfNeeded are called again if the object changed after their turn.
  */
 export class Rounds {
   readonly #changesAt = new Map<string, number>();
