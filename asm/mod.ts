@@ -42,7 +42,10 @@ interface ScoreExports {
   firstAbove(scores: number, count: number, from: number, bar: number): number;
 }
 
-/** What a pod asks for: millicores, bytes. `nonZero*` with the defaults for containers that ask for nothing. */
+/**
+ * A pod's requests, in millicores and bytes. The `nonZero*` fields include the defaults for containers that request
+ * nothing.
+ */
 export interface ScoreRequest {
   readonly cpu: number;
   readonly memory: number;
@@ -69,7 +72,7 @@ export interface ScoreWeights {
 export interface ScoreEngine {
   readonly capacity: number;
   readonly slots: number;
-  /** By column index of {@linkcode nodeColumns}. */
+  /** The columns, in the order of {@linkcode nodeColumns}. */
   readonly columns: readonly Float64Array[];
   /** One slot's three columns. */
   slot(index: number): { readonly code: Int32Array; readonly taints: Int32Array; readonly affinity: Int32Array };

@@ -43,7 +43,7 @@ export interface RepositoryLocation {
   readonly path: string;
 }
 
-/** What stands before the first slash is a registry if it looks like a host; everything else is Docker Hub's. */
+/** The part before the first slash is a registry if it looks like a host; any other name is Docker Hub's. */
 export function repositoryLocation({ repository }: Pick<ImageName, "repository">): RepositoryLocation {
   const slash = repository.indexOf("/");
   const first = repository.slice(0, Math.max(0, slash));

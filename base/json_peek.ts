@@ -53,7 +53,7 @@ function find(json: Uint8Array, path: readonly string[]): Member | null {
   return { start, value, end: endOfValue(json, value) };
 }
 
-/** Of the comma or brace after a member's value. */
+/** Returns the offset of the comma or brace after a member's value. */
 function endOfValue(json: Uint8Array, start: number): number {
   const { length } = json;
   for (let at = start, depth = 0; at < length; at++) {

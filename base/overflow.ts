@@ -1,7 +1,10 @@
 import { brief } from "./byte_pool.ts";
 import { invariant } from "./assert.ts";
 
-/** What bytes overflow to. Fits the platform's `Scratch`; cores import none. Methods throw when the disk does not. */
+/**
+ * The file that bytes overflow to. The platform's `Scratch` fits it, which cores may not import. Methods throw when the
+ * disk fails.
+ */
 export interface OverflowFile {
   append(bytes: Uint8Array): number;
   read(offset: number, length: number): Uint8Array;
@@ -20,14 +23,14 @@ const bufferBytes = 256 * 1024;
 interface Part {
   readonly owner: Overflow;
   readonly file: OverflowFile;
-  /** What was given to the file; the rest is in the buffer. */
+  /** The number of bytes that were written to the file; the rest is in the buffer. */
   written: number;
   buffer: Uint8Array;
   buffered: number;
   /** Places in it that are still needed, and their bytes. */
   places: number;
   needed: number;
-  /** Its places are to move elsewhere. */
+  /** Whether the part's values are to be moved elsewhere. */
   leaving: boolean;
 }
 

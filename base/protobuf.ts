@@ -55,7 +55,7 @@ interface FieldPlan {
   readonly number: number;
   readonly kind: string;
   readonly repeated: boolean;
-  /** Of a message. */
+  /** The plan of a field that is a message; otherwise null. */
   readonly message: MessagePlan | null;
 }
 

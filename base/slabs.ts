@@ -23,9 +23,9 @@ interface Slab {
 /** Slabs of cells of one length. */
 interface SizeClass {
   readonly cellBytes: number;
-  /** What is laid out. */
+  /** The bytes that the class's slabs take. */
   bytes: number;
-  /** Those with a free cell: the oldest is filled first, so that the younger ones may become empty. */
+  /** The slabs with a free cell. The oldest is filled first, so that the younger ones may become empty. */
   readonly open: Set<Slab>;
 }
 
@@ -85,7 +85,7 @@ export class SlabRef {
 export class Slabs {
   readonly #classes = new Map<number, SizeClass>();
 
-  /** What is laid out, free cells included, for values that share slabs. */
+  /** Returns the bytes that shared slabs take, including their free cells. */
   get bytes(): number {
     let bytes = 0;
     for (const sizeClass of this.#classes.values()) bytes += sizeClass.bytes;
@@ -103,7 +103,7 @@ export class Slabs {
     return new SlabRef(sizeClass, slab, cell, bytes.length);
   }
 
-  /** What was put is still there for those who hold a place. */
+  /** Forgets all slabs. A value stays readable for a holder of its place. */
   clear(): void {
     this.#classes.clear();
   }

@@ -1,14 +1,14 @@
-/** Which trace a request belongs to, and which of its spans is the parent of what comes next. */
+/** The trace that a request belongs to, and the span that is the parent of the next one. */
 export interface TraceContext {
   /** 32 lower-case hexadecimal digits, not all zero. */
   readonly traceId: string;
   /** 16 of them, not all zero. */
   readonly spanId: string;
-  /** Whoever came before writes its spans down, and so should those who follow. */
+  /** Whether the caller records its spans, and so the callee should too. */
   readonly sampled: boolean;
 }
 
-/** What {@linkcode encodeTraceContext} makes. */
+/** The length of the result of {@linkcode encodeTraceContext}. */
 const traceContextBytes = 24;
 
 const sampledFlag = 1;

@@ -174,7 +174,8 @@ export function filter(
       if (anyRequest != 0 && ephemeral > 0) reason = v128.or(reason, short4(freeEphemeral + wide, wantEphemeral, ephemeralBit));
       if (extra != 0) reason = v128.or(reason, v128.load(extra + slim));
     }
-    // What is known of the pod's signature comes before NodeResourcesFit, and a node stops at its first failing plugin.
+    // The cached result for the pod's signature comes before NodeResourcesFit, and a node stops at its first failing
+    // plugin.
     const code = v128.load(codes + slim);
     reason = v128.or(code, v128.and(reason, i32x4.eq(code, zero)));
     v128.store(reasons + slim, reason);

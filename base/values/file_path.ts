@@ -2,7 +2,7 @@ import { percentDecoded } from "../percent_encoding.ts";
 import { unwrapped } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
-/** What a path's words are read by. */
+/** The home directory and the variables with which a path is expanded. */
 export interface PathContext {
   /** Where `~` leads. */
   readonly home: string | undefined;

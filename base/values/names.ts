@@ -7,7 +7,7 @@ export function nameList(text: string): string[] {
   return plain(text).split(/[\s,;]+/).map(plain).filter((name) => name !== "");
 }
 
-/** What a pod, a namespace or the like may be called. */
+/** Parses the name of a pod, a namespace or a similar object. */
 export function objectName(text: string): string {
   const name = plain(text);
   if (/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(name)) return name;

@@ -15,7 +15,7 @@ export function numberBetween(text: string, low: number, high: number): number {
   return value;
 }
 
-/** Of TCP or UDP. */
+/** Parses a TCP or UDP port. */
 export function portNumber(text: string): number {
   const value = plain(text);
   const [, last] = /^[\w.-]*:(\d+)$/.exec(value) ?? [];
@@ -41,7 +41,7 @@ export function truth(text: string): boolean {
   throw new ValueError("Neither true nor false.");
 }
 
-/** What a number in another guise is in digits, as half a sentence; "" for what is no number. */
+/** Returns half a sentence that gives a number of another notation in plain digits, or "" if the text is no number. */
 function instead(value: string): string {
   const grouped = /^\d{1,3}(?:([ ,._'’])\d{3})(?:\1\d{3})*$/.test(value) ? value.replace(/\D/g, "") : value;
   const number = /^(0[xob][0-9a-f]+|\d[\d_]*|\d+[.,]0+|\d+(\.\d+)?e\d+)$/i.test(grouped)

@@ -1,4 +1,4 @@
-/** What chats, mails, word processors and other keyboards make of a value before somebody pastes it. */
+/** Chats, mail, word processors and other keyboards put these characters into values that people then paste. */
 
 /** Spaces that are no space: no-break, figure, thin, ideographic. */
 const foreignSpaces = /[\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]/g;

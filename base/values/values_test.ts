@@ -21,7 +21,7 @@ import {
   withPlainDashes,
 } from "./mod.ts";
 
-/** What is taken, and what is refused with which words. */
+/** Checks the values that a parser accepts, and its message for those that it refuses. */
 function check<T>(read: (text: string) => T, taken: Record<string, T>, refused: Record<string, RegExp>): void {
   for (const [text, value] of Object.entries(taken)) equal(read(text), value, text);
   for (const [text, says] of Object.entries(refused)) {
