@@ -90,7 +90,7 @@ export class Attempts {
     if (turn.leadership.aborted || stop.aborted) return pods.forEach(({ uid }) => queue.putBack(uid));
     const mayHaveMissed = snapshot.version !== version;
     this.#place(advised.filter(({ uid }) => queue.get(uid)?.place === "inFlight"), turn);
-    // What happened meanwhile woke nobody who was being tried.
+    // Events that happened meanwhile did not wake the pods that were being tried.
     if (mayHaveMissed) pods.forEach(({ uid }) => queue.retry(uid, this.#now()));
   }
 

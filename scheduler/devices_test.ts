@@ -4,7 +4,7 @@ import { deviceClasses, resourceClaims, resourceSlices } from "../api/resources.
 import type { Claim } from "./core/devices/inventory.ts";
 import { setUp } from "./test_cluster.ts";
 
-// Which devices suit which claim is compared with kube-scheduler in tests/long/kube_scheduler_test.ts.
+// The matching of devices to claims is compared with kube-scheduler in tests/long/kube_scheduler_test.ts.
 
 const driver = "gpu.example.com";
 

@@ -37,7 +37,7 @@ export const maxConcurrentPatches = 32;
 export const maxListedPods = 1000;
 /** How long a pod's claims may take to get their volumes; it is tried again then. */
 export const volumeBindMs = 60_000;
-/** What a bind waits for is looked at the more seldom the longer it takes, but at least this often. */
+/** A bind that waits checks less often the longer it takes, but at least at this interval. */
 export const lookMaxMs = 250;
 /** How long devices may take to say that a pod can be bound (upstream's bindingTimeout). */
 export const deviceBindMs = 600_000;

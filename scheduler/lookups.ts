@@ -76,7 +76,7 @@ export function openLookups(inform: Open, { whole, podGroups }: LookupOptions): 
   const namespaces = inform<Namespace>(resources.namespaces);
   const services = inform<Service>(resources.services, {
     transform: selectorOnly,
-    // By any one of its labels: a pod that it selects has all.
+    // A Service is indexed by any one label of its selector, since a pod that it selects has them all.
     indexers: { label: ({ metadata, spec }) => labelKeys(metadata?.namespace, spec?.selector).slice(0, 1) },
   });
   const budgets = inform<PodDisruptionBudget>(resources.podDisruptionBudgets, {

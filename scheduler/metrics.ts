@@ -17,7 +17,7 @@ export interface SchedulerMetrics {
   scheduled(attempts: number, seconds: number): void;
 }
 
-/** What is read off the scheduler when somebody asks. */
+/** The scheduler's state, which is read when metrics are requested. */
 export interface SchedulerState {
   readonly pending: Readonly<Record<QueueName, number>>;
   readonly incoming: IncomingCounts;
@@ -102,7 +102,7 @@ export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMe
   };
 }
 
-/** What all profiles share. */
+/** Registers the metrics that all profiles share. */
 export function showState(metrics: Metrics, state: () => SchedulerState): void {
   const pending = metrics.gauge("scheduler_pending_pods", "Waiting pods, by queue.");
   const incoming = metrics.counterView(

@@ -36,7 +36,7 @@ class Shell implements Scheduler {
   readonly #election: LeaderElection;
   readonly #stop = new AbortController();
   #leading = false;
-  /** Its leadership, once it has seen all that was written before. */
+  /** The scheduler's leadership, set once it has seen all earlier writes. */
   #current: AbortSignal | null = null;
   #isSynced = false;
   #kicked = false;
@@ -170,7 +170,10 @@ class Shell implements Scheduler {
     }, { ...this.#deps, client: electionClient });
   }
 
-  /** What the last leader bound may still be under way to a standby, and those resources must not be given away twice. */
+  /**
+   * The last leader's bindings may still be on their way to a standby, and those resources must not be given away
+   * twice.
+   */
   async #catchUp(leadership: AbortSignal): Promise<void> {
     const { caughtUp, busy } = this.#sources;
     for (const informer of busy) informer.pace(0);

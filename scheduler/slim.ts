@@ -31,7 +31,7 @@ export function slimNode(node: Node): Node {
   return { ...node, metadata, status: { allocatable, images } };
 }
 
-/** Of what pods belong to. */
+/** Reduces an owner of pods to its selector and basic metadata. */
 export function selectorOnly<T extends KubeObject & { spec?: { selector?: unknown } }>(object: T): T {
   const { managedFields: _managed, annotations: _annotations, ...metadata } = object.metadata ?? {};
   return { ...object, metadata, spec: { selector: object.spec?.selector }, status: undefined };

@@ -6,7 +6,7 @@ import { type LookupOptions, type Lookups, openLookups } from "./lookups.ts";
 /** The cluster as it is now, by informers. */
 export interface Sources extends Lookups {
   readonly all: readonly Informer<KubeObject>[];
-  /** Those that change all the time: a standby takes its changes in bundles. */
+  /** The informers whose objects change all the time. A standby takes their changes in batches. */
   readonly busy: readonly Informer<KubeObject>[];
   /** Resolves when all that says what is taken shows what had been written before. */
   caughtUp(): Promise<void>;

@@ -14,7 +14,7 @@ export interface SchedulerConfig {
   readonly schedulerName: string;
   /** For the choice among equally good nodes: same seed, same pod, same cluster, same node. */
   readonly seed: number;
-  /** What filters and scores, in order; those of `plugins/mod.ts` when left out. */
+  /** The plugins that filter and score, in order. The default is those of `plugins/mod.ts`. */
   readonly plugins?: readonly Plugin[];
   /** In the place of those two: a `spec.schedulerName` each. The name above is then the Lease's alone. */
   readonly profiles?: readonly ProfileSettings[] | undefined;
@@ -62,7 +62,7 @@ export interface Scheduler extends Component {
 
 /** Why a pod is where it is, or nowhere. */
 export interface Why extends Explanation {
-  /** What keeps it from being tried at all. */
+  /** The reason that keeps the pod from being tried at all. */
   readonly gate: string | null;
   /** The last one, if this candidate made it and still has it. */
   readonly decision: DecisionRecord | null;

@@ -14,7 +14,7 @@ export interface BinderDeps {
   readonly timers: Timers;
   readonly log: Log;
   readonly stop: AbortSignal;
-  /** What is being written of the pod and has to arrive first. */
+  /** Returns a pending write to the pod that has to arrive before the binding. */
   readonly settle: (uid: string) => Promise<unknown> | undefined;
   /** `size` has become less. */
   readonly onSlotFree: () => void;

@@ -8,7 +8,7 @@ import type { PostFilterResult } from "./plugin.ts";
 import type { Evaluator } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** What one cycle decided. `nodes`: see {@linkcode DecisionRecord}. */
+/** The result of one scheduling cycle. For `nodes`, see {@linkcode DecisionRecord}. */
 export type Decision =
   & { readonly evaluated: number; readonly feasible: number; readonly nodes: readonly NodeVerdict[] }
   & (

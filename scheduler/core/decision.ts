@@ -7,7 +7,7 @@ export type NodeVerdict =
   | { readonly node: string; readonly total: number; readonly scores: Readonly<Record<string, number>> }
   | { readonly node: string; readonly reasons: readonly string[] };
 
-/** What was decided about a pod and why; enough to decide it again from the same snapshot. */
+/** The decision on a pod and its reasons. It is enough to decide again from the same snapshot. */
 export interface DecisionRecord {
   /** Counts the scheduler's cycles from 1. */
   readonly cycle: number;
@@ -40,7 +40,7 @@ export function bestNodes(
   const best: { index: number; total: number }[] = [];
   const others = count - 1;
   const { length } = snapshot.nodes;
-  // What a node must beat to be among them. Where many tie for the best score, the first few end the search.
+  // A node must beat this score to be listed. If many tie for the best score, the first few end the search.
   let bar = others > 0 ? -1 : evaluation.best;
   for (let index = 0; bar < evaluation.best; index++) {
     index = evaluation.firstAbove(index, bar);

@@ -1,6 +1,8 @@
 import type { NodeInfo } from "./node_info.ts";
 
-/** What filter and score found for one pod; valid until the evaluator's next call. Indexes are the snapshot's. */
+/**
+ * The results of filtering and scoring for one pod, valid until the evaluator's next call. Indexes are the snapshot's.
+ */
 export interface Evaluation {
   readonly feasible: number;
   /** The best total score; -1 when no node is feasible. */

@@ -6,7 +6,7 @@ export type ClusterEvent =
   | { readonly kind: "NodeAdd"; readonly node: Readonly<Node> }
   | { readonly kind: "NodeUpdate"; readonly old: Readonly<Node>; readonly node: Readonly<Node> }
   | { readonly kind: "NodeDelete" }
-  /** Its labels. */
+  /** A namespace's labels have changed. */
   | { readonly kind: "NamespaceUpdate" }
   | { readonly kind: "AssignedPodAdd"; readonly pod: PodInfo }
   /** Or the resources reserved by its nomination are free again. */

@@ -17,7 +17,7 @@ export interface Explanation {
   readonly weights: Readonly<Record<string, number>>;
 }
 
-/** Of a pod that has a node: as if it came once more, and were not there. */
+/** Explains a pod's placement. A pod that has a node is evaluated as if it came once more, and were not there. */
 export function explain(profile: Profile, snapshot: Snapshot, info: PodInfo): Explanation {
   const pod = {
     ...profile.complete(info, snapshot),

@@ -31,7 +31,7 @@ export function placeGang(
   const plain = pods.map(inTurn);
   restore();
   if (plain.filter(({ decision }) => decision.ok).length >= needed) {
-    // Those left over have all chosen their victims in the same cluster: they choose again, one by one.
+    // The remaining pods have all chosen their victims in the same cluster state, so they choose again, one by one.
     return plain.map((each) => preemptionOf(each) === null ? each : withRemedy(each, { kind: "again", message: "" }));
   }
   for (const placement of plain) takeBack(snapshot, placement);

@@ -2,16 +2,16 @@ import { must } from "../../base/assert.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import type { Nominations } from "./nominations.ts";
 
-/** What {@linkcode Headroom} knows of a node. */
+/** The fields that {@linkcode Headroom} keeps for a node. */
 export const headroom = {
   /** How many nominated pods come before the pod. */
   nominated: 1,
-  // What is free once those have arrived.
+  // These fields hold the resources that are free once the nominated pods have arrived.
   freeCpu: 2,
   freeMemory: 3,
   freeEphemeral: 4,
   freePods: 5,
-  // What would be free if all pods of a lower priority were preempted, too.
+  // These fields hold the resources that would be free if all pods of a lower priority were preempted too.
   mostCpu: 6,
   mostMemory: 7,
 } as const;
@@ -23,8 +23,8 @@ export type ReadHeadroom = (index: number, field: HeadroomField) => number;
 const stride = 8;
 
 /**
- * What each node has left for pods of one priority, kept until the node or its nominations change. In a wave of preemptions
- * most nodes are taken by nominated pods, and every cycle would add them all up again.
+ * Caches the resources that each node has left for pods of one priority, until the node or its nominations change. In a
+ * wave of preemptions most nodes are taken by nominated pods, and every cycle would add them all up again.
  */
 export class Headroom {
   readonly #nodes: readonly NodeInfo[];

@@ -9,7 +9,9 @@ import { noVolumes, type VolumeSources } from "./volumes.ts";
 /** The objects other than nodes and pods that plug-ins read. */
 export interface Listers {
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
-  /** What selects the pods of the same Services and the same controller; empty: it has neither. */
+  /**
+   * Returns the selector for the pods of the same Services and the same controller. It is empty if the pod has neither.
+   */
   readonly peersOf: (pod: PodInfo) => Selector;
   readonly budgets: (namespace: string) => readonly Readonly<PodDisruptionBudget>[];
   readonly storage: VolumeSources;

@@ -26,11 +26,11 @@ export interface PodInfo {
   readonly affinity: CompiledAffinity;
   /** `namespace/name` of the claims that it needs. */
   readonly claims: readonly string[];
-  /** What they ask of the node; null: nothing, or not looked up yet. */
+  /** The demands of the pod's claims on the node; null if there are none, or they have not been looked up yet. */
   readonly volumes: VolumeNeeds | null;
   /** `namespace/name` of its PodGroup. */
   readonly group: string | null;
-  /** What extenders have said for this attempt. */
+  /** The extenders' results for this attempt. */
   readonly advice: ExtenderResult | null;
   /** Pods with the same one get the same answers from plugins that compile to it, on a node that has not changed. */
   readonly signature: string;
@@ -43,7 +43,7 @@ export interface PodInfo {
   readonly likeness: string;
 }
 
-/** By the names of nodes. */
+/** The extenders' refusals and scores, by the names of nodes. */
 export interface ExtenderResult {
   readonly refused: ReadonlyMap<string, string>;
   /** Weighted, of each node that they were shown and have let pass. */
@@ -110,7 +110,7 @@ export interface Resources {
 export interface NodeInfo {
   readonly name: string;
   node: Readonly<Node>;
-  /** Its place in {@linkcode Snapshot.nodes}; changes when another node comes or goes. */
+  /** The node's index in {@linkcode Snapshot.nodes}. It changes when another node comes or goes. */
   index: number;
   allocatable: Resources & { pods: number };
   /** Bytes, by each name of each image that it has. */
@@ -122,7 +122,7 @@ export interface NodeInfo {
   staticVersion: number;
   /** Raised whenever a pod comes or goes, or is supposed to. */
   podsVersion: number;
-  /** What {@linkcode podsByImportance} has found since then. */
+  /** The cached result of {@linkcode podsByImportance}. */
   sortedPods: readonly PodInfo[] | null;
 }
 

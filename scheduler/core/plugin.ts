@@ -21,10 +21,10 @@ export interface Plugin {
   preEnqueue?(pod: Readonly<Pod>, cluster: Snapshot): string | null;
   /** Pods with a higher number are tried first; null: its priority, as with upstream's PrioritySort. */
   queueSort?(pod: PodInfo): number | null;
-  /** What holds before any node is looked at; null: all nodes are. */
+  /** Evaluates the pod before any node is looked at. Null means that all nodes are candidates. */
   preFilter?(pod: PodInfo, snapshot: Snapshot): PreFilterResult | null;
   readonly filter?: Filter | ClusterFilter;
-  /** What can be done for a pod that fits nowhere. Plugins are asked until one can; null: it has nothing to say. */
+  /** Looks for a remedy for a pod that fits nowhere. Plugins are asked until one has one; null passes to the next. */
   postFilter?(attempt: FailedAttempt): PostFilterResult | null;
   readonly score?: Score | ClusterScore;
   /** Keeps what the pod needs on its node from the pods after it, or says why it cannot. `binding/` goes on from there. */
@@ -46,7 +46,7 @@ export interface Filter {
   applies?(pod: PodInfo): boolean;
   /** It says the same of every node that it rejects, so a failure on 5,000 nodes is put in words once. */
   readonly sameWords?: true;
-  /** Of a node it rejected: whether removing pods from it could help (upstream's Unschedulable). Absent: never. */
+  /** Whether removing pods from a rejected node could help (upstream's Unschedulable). If absent, it never does. */
   preemptible?(pod: PodInfo, node: NodeInfo, reasons: () => readonly string[]): boolean;
   /**
    * Absent: asked about each node, for each pod.
@@ -70,7 +70,7 @@ export interface ClusterFilter extends Pick<Filter, "sameWords" | "preemptible">
   prepare(pod: PodInfo, cluster: Snapshot): Check | null;
 }
 
-/** What a PostFilter plug-in may ask of the filters that rejected a pod. `FilterRunner` documents the methods. */
+/** The filters that rejected a pod, as a PostFilter plug-in may query them. `FilterRunner` documents the methods. */
 export interface PodFilters {
   readonly snapshot: Snapshot;
   readonly pod: PodInfo;
@@ -93,7 +93,7 @@ export type PostFilterResult =
   /** `wait`: the pod keeps its nomination. `again`: it is tried once more at once. */
   | { readonly kind: "wait" | "again" | "none"; readonly message: string };
 
-/** Of a victim's condition DisruptionTarget. */
+/** The reason in a victim's condition DisruptionTarget. */
 export const preemptionReason = "PreemptionByScheduler";
 
 /** The one filter that the kernel works out by itself, and how to read what it says. */

@@ -2,7 +2,7 @@ import { adjust } from "./topology_counts.ts";
 
 const nobody: ReadonlySet<string> = new Set();
 
-/** Which pods belong to which PodGroup, by `namespace/name`. */
+/** The member pods of each PodGroup, by `namespace/name`. */
 export class PodGroups {
   readonly #members = new Map<string, Set<string>>();
   readonly #placed = new Map<string, number>();

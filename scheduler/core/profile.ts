@@ -63,13 +63,13 @@ function listedScore(name: string, score: Score | ClusterScore): ListedScore {
   return { name, weight, prepare: (pod) => applies(pod) ? rank(pod) : null, compiles };
 }
 
-/** What all PreFilter plugins say together. */
+/** The combined result of all PreFilter plugins. */
 export interface Preselected {
   /** Null: every node. */
   readonly nodes: ReadonlySet<string> | null;
   /** Why no node is looked at at all, or null. */
   readonly reason: string | null;
-  /** Who said so, sorted. */
+  /** The plugins that restricted the nodes, sorted. */
   readonly plugins: readonly string[];
 }
 
@@ -81,7 +81,7 @@ export class Profile {
   readonly name: string;
   readonly filters: readonly ListedFilter[];
   readonly scores: readonly ListedScore[];
-  /** Of what the kernel scores; 0 for what is not listed. */
+  /** The weight of each score that the kernel computes; 0 for one that is not listed. */
   readonly weights: Readonly<Record<CompiledScore, number>>;
   readonly #plugins: ReadonlyMap<string, Plugin>;
   readonly #gates: readonly Plugin[];
@@ -157,7 +157,7 @@ export class Profile {
     return remedy;
   }
 
-  /** By all plugins, or by none. */
+  /** Reserves a node for a pod with all plugins, or with none if one refuses. */
   reserve(pod: PodInfo, node: NodeInfo, cluster: Snapshot): Release | { plugin: string; message: string } {
     const held: Release[] = [];
     const release: Release = (wasBound) => {

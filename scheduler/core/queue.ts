@@ -14,7 +14,7 @@ export interface QueueConfig {
   readonly leftoverPeriodMs: number;
 }
 
-/** What plugins say of waiting pods. */
+/** The plugins' rules for waiting pods. */
 export interface QueueRules extends Pick<Profile, "helps" | "rank"> {
   gate(pod: PodInfo["pod"]): string | null;
 }
@@ -62,7 +62,10 @@ interface Entry extends Mutable<QueuedPod> {
   ticket: number;
 }
 
-/** What orders an entry is copied: an entry changes while its left-over items are still in a heap. */
+/**
+ * A heap item copies the fields that order its entry, because an entry changes while its stale items are still in a
+ * heap.
+ */
 interface Item {
   readonly entry: Entry;
   readonly ticket: number;

@@ -155,7 +155,7 @@ Deno.test("SchedulingQueue loses no pod and doubles none through 20,000 random c
     assert.equal(total, known.size);
     assert.equal(counts.inFlight, [...known.values()].filter((state) => state === "inFlight").length);
   }
-  // Whatever waits is popped in the end.
+  // Every waiting pod is popped in the end.
   for (const [uid, state] of known) if (state === "inFlight") queue.failed(uid, now);
   queue.wakeFor({ kind: "NodeAdd", node: node("n") }, now);
   assert.equal(popAll(queue, now + 400_000).length, known.size);

@@ -21,7 +21,7 @@ export interface Outcome {
  * node that the replay chose, for as long as it really lived.
  */
 export class Replayer {
-  /** By uid, in the order of the decisions. */
+  /** The outcome for each pod, by UID, in the order of the decisions. */
   readonly outcomes: Map<string, Outcome> = new Map();
   readonly #snapshot: Snapshot;
   readonly #evaluators: ReadonlyMap<string, Evaluator>;

@@ -2,7 +2,7 @@ import { podRequests } from "../../api/pods.ts";
 import type { Container, Pod } from "../../api/gen/types.ts";
 import { integerValue, milliValue, parseInteger, parseMilli } from "../../api/quantity.ts";
 
-/** What a pod asks for: millicores, bytes, counts. Safe integers. */
+/** A pod's requests in millicores, bytes and counts. All are safe integers. */
 export interface PodRequest {
   readonly cpu: number;
   readonly memory: number;

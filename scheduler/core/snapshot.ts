@@ -15,9 +15,9 @@ interface AssignedPod {
 }
 
 /**
- * What the scheduler knows of the cluster: nodes and the pods on them, among them the assumed ones, whose bind is on its
- * way. One object, changed in place: a cycle is synchronous, so nothing changes under it.
- * Invariants: `nodes` is dense, `nodes[i].index === i`; every pod counts on one node at most.
+ * The scheduler's view of the cluster: nodes and the pods on them, including assumed pods whose bind is on its way. It
+ * is one object, changed in place; a cycle is synchronous, so nothing changes under it. Invariants: `nodes` is dense,
+ * `nodes[i].index === i`; every pod counts on one node at most.
  */
 export class Snapshot {
   readonly #nodes: NodeInfo[] = [];
@@ -28,7 +28,7 @@ export class Snapshot {
   /** How many pods on nodes have each priority; for "is there anything of lower priority at all?". */
   readonly #priorities = new Map<number, number>();
   readonly #images = new Map<string, number>();
-  /** By who takes them. */
+  /** The indexes of changed nodes, kept separately for each consumer. */
   readonly #dirty = new Map<string, Set<number>>();
   #assumed = 0;
   #version = 0;
@@ -94,7 +94,7 @@ export class Snapshot {
     return false;
   }
 
-  /** What the nodes have left for the pod, beside those that are nominated to them. */
+  /** Returns the resources that the nodes have left for the pod, beside the pods that are nominated to them. */
   headroomOf(pod: PodInfo): ReadHeadroom {
     return this.#headroom.of(pod, this.node(this.nominations.of(pod.uid)?.node ?? ""));
   }

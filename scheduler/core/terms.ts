@@ -8,12 +8,12 @@ import {
   selectorFromObject,
 } from "../../api/labels.ts";
 
-/** What a pod says about other pods: one term of its affinity or anti-affinity. */
+/** One term of a pod's affinity or anti-affinity to other pods. */
 export interface Term {
   /** Equal for terms that mean the same. */
   readonly id: string;
   readonly kind: "together" | "apart" | "preferred";
-  /** Of a preferred one; negative where it would rather be apart. */
+  /** The weight of a preferred term; negative for anti-affinity. */
   readonly weight: number;
   readonly topologyKey: string;
   /** Undefined, here and below: it selects nothing. */

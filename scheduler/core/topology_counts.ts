@@ -1,7 +1,7 @@
 import { labelOf, type NodeInfo, type PodInfo } from "./node_info.ts";
 import type { Term } from "./terms.ts";
 
-/** Which pods to count, and by which topology key. */
+/** A selection of pods to count, and the topology key to count them by. */
 export interface CountQuery {
   /** Equal for questions that mean the same. */
   readonly id: string;
@@ -40,13 +40,13 @@ export class DomainCounts {
     this.#levels.set(0, this.domainCount);
   }
 
-  /** Of the node's domain; -1: it is in none. */
+  /** Returns the count of the node's domain, or -1 if the node is in none. */
   at({ index }: NodeInfo): number {
     const domain = this.topology.domains[index] ?? -1;
     return domain < 0 ? -1 : this.#counts[domain] ?? 0;
   }
 
-  /** Of the domain with the fewest. */
+  /** The count of the domain that has the fewest pods. */
   get least(): number {
     return this.#least ??= Math.min(...this.#levels.keys());
   }
@@ -95,7 +95,7 @@ const talliesMax = 64;
  */
 export class TopologyCounts {
   readonly #nodes: readonly NodeInfo[];
-  /** By likeness: one of them, and how many each node has. */
+  /** Groups of alike pods: a sample of each, and how many of them each node has. */
   readonly #sorts = new Map<string, { readonly sample: PodInfo; readonly nodes: Map<NodeInfo, number> }>();
   readonly #terms = new Map<string, Term>();
   readonly #sortsWithTerm = new Map<string, number>();
@@ -110,7 +110,7 @@ export class TopologyCounts {
     this.#nodes = nodes;
   }
 
-  /** What pods on nodes say about other pods, each term once. */
+  /** The affinity terms of the pods on nodes, each term once. */
   get terms(): ReadonlyMap<string, Term> {
     return this.#terms;
   }

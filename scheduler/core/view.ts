@@ -8,7 +8,7 @@ import type { SchedulingQueue } from "./queue.ts";
 import { Snapshot } from "./snapshot.ts";
 import type { Listers } from "./listers.ts";
 
-/** What the view reports, for the log. */
+/** The callbacks by which the view reports to the log. */
 export interface ViewNotes {
   /** An object with a quantity or a selector that cannot be read is left out. The API server's validation should not let it in. */
   unreadable(kind: "Node" | "Pod", name: string, message: string): void;
@@ -132,7 +132,7 @@ export class ClusterView {
     const info = this.#read(pod);
     if (info === null) return;
     this.#queue.set(info, now);
-    // What the leader has decided, for a standby; the leader itself may be further by now.
+    // A standby takes the leader's nomination from the pod. The leader itself may be further by now.
     const node = pod.status?.nominatedNodeName ?? "";
     const { nominations } = this.snapshot;
     const isDecidedHere = this.snapshot.placement(uid) !== undefined || (nominations.of(uid)?.victims.length ?? 0) > 0;

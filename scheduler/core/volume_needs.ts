@@ -12,7 +12,7 @@ export interface UnboundClaim {
   readonly capacities: readonly Readonly<CSIStorageCapacity>[] | null;
 }
 
-/** What a pod's claims ask of its node, as of now. */
+/** The current demands of a pod's claims on its node. */
 export interface VolumeNeeds {
   /** The reason why no node can fit yet, or null if some may. */
   readonly reason: string | null;

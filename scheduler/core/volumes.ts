@@ -37,7 +37,7 @@ export interface VolumeSources {
   readonly capacities: Lister<CSIStorageCapacity>;
   /** Index `node`. */
   readonly attachments: Lister<VolumeAttachment>;
-  /** By claim, while its pod is being bound: where, and which free volume is counted on. */
+  /** For each claim whose pod is being bound, the node and the free volume that is counted on. */
   readonly promised: Map<string, { readonly node: string; readonly volume: string | undefined }>;
 }
 
@@ -83,7 +83,7 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
       return { ...nothing, reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume` };
     }
     const volume = volumes.get(claim.spec?.volumeName ?? "");
-    // Its kubelet takes no claim whose status does not say so.
+    // The kubelet mounts no claim whose status does not say that it is bound.
     if (volume !== undefined && claim.status?.phase === "Bound") {
       bound.push(volume);
       continue;

@@ -17,7 +17,7 @@ type Verb = typeof adviceVerbs[number] | "bindVerb";
 type Extender = ExtenderSettings & { readonly client: HttpClient };
 
 const defaultTimeoutMs = 5_000;
-/** Theirs go to 10, ours to 100. Some give more, which upstream takes; a total must stay an int32. */
+/** Extenders' scores go to 10, and ours to 100. Some give more, which upstream accepts; a total must stay an int32. */
 const scoreFactor = 10;
 const scoreMax = 2 ** 30;
 

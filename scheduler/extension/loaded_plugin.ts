@@ -16,7 +16,7 @@ export interface LoadedPluginState {
   readonly name: string;
   /** Why it is switched off, or why its newest version is not in use. */
   readonly failure: string | null;
-  /** Of a call of filter or score, since it was loaded; null: it was not asked yet. */
+  /** The mean time of a call of filter or score since the plugin was loaded; null before the first call. */
   readonly microsecondsPerNode: number | null;
 }
 

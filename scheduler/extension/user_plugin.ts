@@ -15,8 +15,8 @@ type Refusal = string | null | undefined | void;
 type Later<T> = T | Promise<T>;
 
 /**
- * What a module exports as `default` to take part in scheduling, or a function that makes it of its arguments. The points
- * are those of Kubernetes's scheduling framework, in their order. It must not change what it is shown.
+ * A user's scheduler plugin. A module exports it as `default`, or a function that makes it from its arguments. The
+ * extension points are those of Kubernetes's scheduling framework, in their order. It must not change its arguments.
  */
 export interface SchedulerPlugin<FilterState = unknown, ScoreState = unknown> {
   preEnqueue?(pod: Readonly<Pod>): Refusal;

@@ -24,7 +24,7 @@ export class Blocks {
   readonly #kernel: Kernel;
   readonly #result: Int32Array;
   #blocks: Block[] = [];
-  /** What the scores were normalized by. */
+  /** The maximums by which the scores were normalized. */
   #maxTaints = 0;
   #maxAffinity = 0;
 

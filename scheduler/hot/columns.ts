@@ -8,7 +8,7 @@ import * as limits from "../limits.ts";
 import { balance } from "../plugins/node_resources_balanced_allocation.ts";
 import { extendedBits } from "../plugins/shortages.ts";
 
-/** What the plugins that compile to it answer for one pod signature, up to date as of `staticVersion`. */
+/** The cached results of the compiled plugins for one pod signature, up to date as of `staticVersion`. */
 interface Slot {
   readonly index: number;
   staticVersion: number;
@@ -22,7 +22,7 @@ interface Slot {
 export class Columns {
   readonly #profile: Profile;
   readonly #filters: readonly ListedFilter[];
-  /** Whose raw scores the kernel has a column for. */
+  /** The plugins whose raw scores have a column in the kernel. */
   readonly #scores: readonly { readonly column: "taints" | "affinity"; readonly score: Score }[];
   #engine: ScoreEngine;
   readonly #slots = new Map<string, Slot>();

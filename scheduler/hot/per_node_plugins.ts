@@ -102,7 +102,7 @@ export class PerNodePlugins {
   }
 }
 
-/** What the kernel says of the feasible nodes together, once more. */
+/** Recomputes the kernel's totals over the feasible nodes. */
 function sumUp(count: number, engine: ScoreEngine, slot: number): void {
   const { reasons, result } = engine;
   const { taints, affinity } = engine.slot(slot);

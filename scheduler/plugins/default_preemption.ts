@@ -29,7 +29,7 @@ interface Candidate {
   readonly node: NodeInfo;
   /** The most important first. */
   readonly victims: readonly PodInfo[];
-  /** What speaks against it, the weightiest first. */
+  /** The costs of preempting on this node, the weightiest first. */
   readonly harm: readonly [budgetsBroken: number, ...number[]];
 }
 
@@ -63,7 +63,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
   const { minCandidateNodesPercentage = 10, minCandidateNodesAbsolute = 100 } = args;
   const { pod, snapshot } = filterRunner;
   const nodeAt = (index: number) => must(snapshot.nodes[index], "the nodes are dense");
-  // By index, because most nodes' objects are never needed, and each is a cache miss.
+  // The loop goes by index, because most nodes' objects are never needed, and each is a cache miss.
   const hopeful: number[] = [];
   for (let index = 0; index < snapshot.nodes.length; index++) {
     const isHopeful = evaluation.isPreemptible(index) ??
@@ -129,7 +129,8 @@ function trialByFilters(filterRunner: PodFilters, node: NodeInfo): Trial {
 
 /** The same for a node that only NodeResourcesFit objects to, without changing the snapshot or calling a filter. */
 class TrialBySums implements Trial {
-  // What is left with the pod on the node. A resource that it does not ask for is never short.
+  // These fields hold the resources that are left with the pod on the node. One that it does not request is never
+  // short.
   #cpu = 0;
   #memory = 0;
   #ephemeral = 0;
@@ -201,7 +202,7 @@ function isMilder({ harm }: Candidate, than: Candidate): boolean {
   return (harm[at] ?? 0) < (than.harm[at] ?? 0);
 }
 
-/** Those that a disruption budget could not spare if all went, in their order. */
+/** Returns the pods that a disruption budget could not spare if all went, in their order. */
 function beyondBudgets(pods: readonly PodInfo[], listers: Listers): PodInfo[] {
   if (pods.every(({ namespace }) => listers.budgets(namespace).length === 0)) return [];
   const spent = new Map<object, number>();

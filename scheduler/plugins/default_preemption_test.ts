@@ -13,7 +13,7 @@ import { defaultProfile, plugins } from "./mod.ts";
 /** Nodes have 4 cpu. */
 type Running = readonly [name: string, cpu: number, priority: number, startedAt?: number];
 
-/** Who goes for a pod of priority 10, or why nobody does. */
+/** Returns the victims for a pod of priority 10, or the reason why there are none. */
 function victims(
   nodes: readonly (readonly Running[])[],
   cpu: number,

@@ -15,6 +15,6 @@ export const gangScheduling = {
       ? "waiting for minCount pods from a gang to appear in scheduling queue"
       : null;
   },
-  // Whatever wakes one of them has all tried again.
+  // An event that wakes one pod of a gang has all of them tried again.
   hint: () => false,
 } satisfies Plugin;

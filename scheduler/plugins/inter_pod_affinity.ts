@@ -76,7 +76,7 @@ function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs
   };
 }
 
-/** Of the pods that all these terms speak of. */
+/** Counts the pods that match all these terms. */
 function spokenOf(terms: readonly Term[], topologyKey: string, { topologyCounts, listers }: Snapshot): DomainCounts {
   return topologyCounts.tally({
     id: `spoken of ${topologyKey} ${terms.map(({ id }) => id)}`,
@@ -85,7 +85,7 @@ function spokenOf(terms: readonly Term[], topologyKey: string, { topologyCounts,
   });
 }
 
-/** Of the pods that have this term. */
+/** Counts the pods that have this term. */
 function holdersOf({ id, topologyKey }: Term, { topologyCounts }: Snapshot): DomainCounts {
   return topologyCounts.tally({
     id,

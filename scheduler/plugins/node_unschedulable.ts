@@ -4,7 +4,7 @@ import type { Plugin } from "../core/plugin.ts";
 
 const reason = "node(s) were unschedulable";
 
-/** What `kubectl cordon` stands for, so that pods may tolerate it. */
+/** `kubectl cordon` stands for this taint, so that pods may tolerate it. */
 const cordon: Taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
 /** A cordoned node takes only pods that tolerate the cordon. */

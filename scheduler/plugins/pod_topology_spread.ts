@@ -37,7 +37,7 @@ export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] 
     },
     score: {
       weight: 2,
-      // By Kubernetes's own defaults pods are spread over nodes that are in no zone, too.
+      // Under Kubernetes's own defaults, pods are also spread over nodes that are in no zone.
       prepare: (pod, cluster) =>
         prepareRank(pod, soft(pod, cluster), cluster, pod.spread.length > 0 || defaults !== systemDefaults),
     },

@@ -31,7 +31,7 @@ export interface UserPluginSettings {
   readonly args: Readonly<Record<string, string>>;
 }
 
-/** By upstream's names. */
+/** An extender's settings, under upstream's names. */
 export interface ExtenderSettings {
   readonly urlPrefix: string;
   readonly filterVerb?: string;

@@ -8,7 +8,10 @@ import { profileOf, type ProfileSettings } from "./settings.ts";
 
 const zone = "topology.kubernetes.io/zone";
 
-/** Of a pod that takes three quarters of a node's cpu and a quarter of its memory; `a` has its image, `b` a claim's user. */
+/**
+ * Evaluates a pod that takes three quarters of a node's CPU and a quarter of its memory. Node `a` has its image, and
+ * `b` a user of its claim.
+ */
 function verdicts(settings: Omit<ProfileSettings, "schedulerName">, volumes: Partial<VolumeNeeds> = {}) {
   const snapshot = new Snapshot();
   const a = node("a", { labels: { [zone]: "z1" } });

@@ -68,7 +68,9 @@ function plainBits({ request }: PodInfo, pods: number, cpu: number, memory: numb
   return bits;
 }
 
-/** Which extended resources are short: few pods ask for any, so the kernel is told. */
+/**
+ * Returns a bit for each extended resource that is short. Few pods request any, so the result is handed to the kernel.
+ */
 export function extendedBits(pod: PodInfo, { allocatable, used }: NodeInfo): number {
   let bits = 0;
   for (const [index, [name, amount]] of pod.request.extended.entries()) {

@@ -59,7 +59,10 @@ export class RecordedHistory {
     };
   };
 
-  /** Of all that was opened; first what there was at the beginning. @throws ApiError 410 when that is compacted */
+  /**
+   * Returns the changes of all opened resources, beginning with their initial state.
+   * @throws ApiError 410 when that is compacted
+   */
   async read(): Promise<readonly Change[]> {
     await Promise.all(this.#readers.map((read) => read()));
     return this.#changes.sort((a, b) => a.revision - b.revision);

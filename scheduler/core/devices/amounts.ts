@@ -1,4 +1,7 @@
-/** What is used up of devices: capacity of one that several claims share (KEP-5075), counters of its partitions (KEP-4815). */
+/**
+ * This module accounts for the use of devices: the capacity of one that several claims share (KEP-5075), and the
+ * counters of its partitions (KEP-4815).
+ */
 import type { DeviceCapacity } from "../../../api/gen/types.ts";
 import { bigValue, formatQuantity, parseQuantity, quantityFromInteger } from "../../../api/quantity.ts";
 import type { AvailableDevice } from "./inventory.ts";
@@ -19,7 +22,7 @@ export function named<T>(
   return Object.entries(values).find(([key]) => full(key) === full(name))?.[1];
 }
 
-/** What a request takes of each capacity of the device; null: the device cannot give that. */
+/** Returns the amount that a request takes of each capacity of the device, or null if the device cannot give that. */
 export function consumption(offer: AvailableDevice, requests: Amounts = {}): Amounts | null {
   const { capacity = {} } = offer.device;
   if (Object.keys(requests).some((name) => named(offer, capacity, name) === undefined)) return null;

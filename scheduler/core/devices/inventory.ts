@@ -52,7 +52,7 @@ class Groups<T> {
   }
 }
 
-/** Which devices there are, and who has them: by the API's word, or by a decision that is on its way there. */
+/** The devices and their holders, according to the API or to a decision that is still on its way there. */
 export class Inventory {
   readonly #slicesOfPool = new Groups<Readonly<ResourceSlice>>();
   /** Under "" those that name no node. */
@@ -97,7 +97,7 @@ export class Inventory {
     return this.#uses.of(id);
   }
 
-  /** Those that may have something for the node, in order of name. */
+  /** Returns the pools that may have a device for the node, in order of name. */
   poolsNear(node: Readonly<Node>): Pool[] {
     const shared = this.#slicesOfNode.of("").filter(({ spec }) => spec.perDeviceNodeSelection || reaches(spec, node));
     const ids = new Set([...this.#slicesOfNode.of(node.metadata?.name ?? ""), ...shared].map(poolIdOf));

@@ -19,7 +19,7 @@ export interface Subrequest extends Readonly<ExactDeviceRequest> {
   readonly request: string;
   /** `request`, or `request/subrequest`. */
   readonly name: string;
-  /** Its place among `firstAvailable`; null: it is the only one. */
+  /** The subrequest's index in `firstAvailable`; null if it is the only one. */
   readonly rank: number | null;
   readonly deviceClass: Readonly<DeviceClass>;
 }
@@ -33,7 +33,7 @@ export function claimsOf({ metadata, spec, status }: Readonly<Pod>, { claims }: 
       ? entry
       : status?.resourceClaimStatuses?.find(({ name }) => name === entry.name);
     if (naming === undefined) return `pod "${pod}": ResourceClaim not created yet`;
-    if (naming.resourceClaimName === undefined) continue; // Its controller found that none is needed.
+    if (naming.resourceClaimName === undefined) continue; // The claim's controller has found that no claim is needed.
     const key = `${metadata?.namespace}/${naming.resourceClaimName}`;
     const claim = claims.get(key);
     if (claim === undefined) return `could not find ResourceClaim "${key}"`;

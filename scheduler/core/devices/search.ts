@@ -13,7 +13,7 @@ export interface Choice {
   readonly consumes: Amounts;
 }
 
-/** What the API takes in one allocation. */
+/** The API accepts this many devices in one allocation. */
 const devicesOfClaimMax = 32;
 
 /**
