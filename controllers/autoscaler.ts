@@ -134,7 +134,7 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     name: "horizontalpodautoscaler",
     objects: informers.horizontalPodAutoscalers,
     keys() {
-      // What was recommended while another led is not known.
+      // The recommendations made under another leader are unknown.
       histories.clear();
       return autoscalers.list().map(keyOf);
     },

@@ -3,9 +3,9 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Informers } from "./informers.ts";
 import { claimable } from "./owned.ts";
 
-/** What a core needs of the revisions: see `historyOf` and `claimRevisions`. */
+/** The revisions as a core needs them: see `historyOf` and `claimRevisions`. */
 export interface RevisionsView {
-  /** Of the owner's namespace: what the owner controls, and what nothing controls. */
+  /** The revisions in the owner's namespace that it controls, or that have no controller. */
   readonly revisions: readonly Readonly<ControllerRevision>[];
   readonly revisionNamed: (name: string) => Readonly<ControllerRevision> | undefined;
 }

@@ -6,7 +6,7 @@ import type { Informer } from "../client/mod.ts";
 import type { Watched } from "./look_up.ts";
 
 export interface CustomInformers {
-  /** What is watched now. */
+  /** Returns the resources that are watched now. */
   watched(): readonly Watched[];
   /** Calls `listener` for each informer, when it begins. */
   onWatched(listener: (watched: Watched) => void): void;

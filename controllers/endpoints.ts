@@ -16,7 +16,7 @@ export function endpointsController(informers: Informers): Controller {
   return {
     name: "endpoints",
     queueName: "endpoint",
-    // Those of Services that went while nobody led, too.
+    // The keys include the Endpoints of Services that were deleted while there was no leader.
     objects: services,
     keys: () => new Set([...services.list().map(keyOf), ...endpoints.list().map(keyOf)]),
     subscribe(enqueue) {

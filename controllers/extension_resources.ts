@@ -9,14 +9,14 @@ export interface Extensions {
   readonly silent: readonly string[];
 }
 
-/** What extension API servers keep in namespaces, by their discovery: a namespace ends with those objects, too. */
+/** Discovers the namespaced resources of extension API servers, whose objects also go with a namespace. */
 export async function extensionResources(client: RestClient): Promise<Extensions> {
   const { items } = await client.list<APIService>(apiServices);
   const remote = items.flatMap(({ spec }) => spec?.service === undefined ? [] : [{ group: "", version: "", ...spec }]);
   const found = await Promise.all(remote.map(async ({ group, version }) => {
     const groupVersion = `${group}/${version}`;
     const answer = await client.raw(`/apis/${groupVersion}`).catch(() => null);
-    // What the API server has passed on is the extension's own word, which may be anything.
+    // The apiserver passes the extension's own response on, which may be anything.
     const list = answer?.ok === true ? await answer.json().catch(() => null) as Partial<APIResourceList> | null : null;
     await answer?.body?.cancel().catch(() => {});
     return { groupVersion, resources: Array.isArray(list?.resources) ? list.resources : null, group, version };

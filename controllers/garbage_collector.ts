@@ -142,7 +142,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
       }
       informers.customResourceDefinitions.subscribe({
         added: ({ spec }) => void undefinedKinds.delete(`${spec.group}/${spec.names.kind}`),
-        // Its objects are gone, too, whether or not a watch had shown them and their end.
+        // The CRD's objects are gone too, whether or not a watch has shown them and their deletion.
         deleted({ metadata, spec: { group }, status }) {
           const kind = status?.acceptedNames?.kind ?? "";
           forgetOldest(undefinedKinds.set(`${group}/${kind}`, metadata?.name ?? ""));
@@ -151,7 +151,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
       });
       informers.onUndefined((watched) => void unlisted.delete(watched));
       informers.onWatched(({ info, informer }) => {
-        // Whoever names an owner of this kind could not be judged before.
+        // Objects that name an owner of this kind could not be evaluated before.
         enqueueOwnedBy(info);
         const enqueueOwners = (object: Readonly<KubeObject>) => {
           for (const reference of object.metadata?.ownerReferences ?? []) {

@@ -281,7 +281,7 @@ export function withoutManagedFields<T extends KubeObject>(object: T): T {
   return object;
 }
 
-/** What a Secret holds is nobody's business here but for the tokens that the controllers look after. */
+/** Drops the content of every Secret except for the tokens that the controllers manage. */
 function onlyTokens(secret: Secret): Secret {
   return isTokenSecret(secret) || accountNameOf(secret) !== undefined
     ? withoutManagedFields(secret)

@@ -72,7 +72,7 @@ export function jobController(informers: Informers): Controller {
       try {
         await context.execute(decision);
       } catch (error) {
-        // What was not written down is decided again: then the same pods would count as new failures twice.
+        // A decision that was not stored is made again, and the same pods would then count as new failures twice.
         const kind = error instanceof ActionError ? error.action.kind : "updateStatus";
         isStored = kind !== "updateStatus";
         throw error;

@@ -5,7 +5,7 @@ export const workloadWorkers = 32;
 /** A key waits at most this long to see its own last write in the informer; then the informer is asked how far it is. */
 export const ownWriteTimeoutMs = 30_000;
 /**
- * What happens to pods is gathered for this long before the owner, or the Service, looks: 500 pods that become ready
+ * Changes of pods are gathered for this long before their owner or Service is reconciled: 500 pods that become ready
  * within a second cost about 50 status writes instead of 500.
  */
 export const gatherMs = 20;
@@ -53,7 +53,7 @@ export const driverRetryMaxMs = 30_000;
 /** How often a driver is asked whether a snapshot is ready, and how much capacity it has. */
 export const snapshotPollMs = 5_000;
 export const capacityPollMs = 60_000;
-/** Of what tar says when it fails, for an event. */
+/** This much of tar's error output is kept for an event. */
 export const tarErrorChars = 500;
 /** Finished pods kept in the cluster before the oldest are removed (--terminated-pod-gc-threshold). */
 export const terminatedPodThreshold = 12_500;

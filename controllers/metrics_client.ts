@@ -48,7 +48,7 @@ export async function readMetric(client: RestClient, spec: V2MetricSpec, scope: 
   }
 }
 
-/** Of each container of the selected pods. Never rejects. */
+/** Reads the usage of each container of the selected pods. Never rejects. */
 export async function readUsage(
   client: RestClient,
   namespace: string,

@@ -74,7 +74,7 @@ export interface ControllerManagerConfig extends StorageConfig {
   /** Unique among the candidates. */
   readonly identity: string;
   readonly timers: ControllerManagerTimers;
-  /** Which controllers run, as upstream's `--controllers` says it. Default: all. */
+  /** The controllers to run, in the form of upstream's `--controllers`. Default: all. */
   readonly controllers?: readonly string[] | undefined;
   /** False leaves nodes and their pods alone whatever their heartbeats (upstream: `--controllers=*,-node-lifecycle-controller`). */
   readonly nodeLifecycle?: boolean;
@@ -86,7 +86,7 @@ export interface ControllerManagerConfig extends StorageConfig {
   readonly loadBalancerCidr?: string;
   /** Where Nodes without a range of pod addresses get one; absent: they get none. */
   readonly nodeRanges?: NodeRanges;
-  /** Those of the apiservers. */
+  /** The feature gates of the apiservers. */
   readonly featureGates?: readonly FeatureGate[] | undefined;
   /** Told "leader" and "standby". */
   readonly onRole?: (role: string) => void;
@@ -175,7 +175,10 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   return { ready: led.promise, stop: () => stopped ??= stop() };
 }
 
-/** By the component that their Events name. False and undefined stand for one that this cluster does not have. */
+/**
+ * Returns the controllers by the component that their Events name. False and undefined stand for one that this cluster
+ * does not have.
+ */
 function controllersBySource(
   config: ControllerManagerConfig,
   parts: ControllerManagerDeps & { informers: Informers; storage: ReturnType<typeof storageControllers> },

@@ -18,7 +18,7 @@ import * as limits from "./limits.ts";
 import { controllerFor } from "./object_controller.ts";
 import type { Controller } from "./runner.ts";
 
-/** What a round of deletion left behind. */
+/** The objects, finalizers and failures that a round of deletion has left. */
 interface Leftovers {
   readonly remaining: Map<string, number>;
   readonly finalizers: Map<string, number>;
@@ -62,7 +62,7 @@ export function namespaceController(informers: Informers, client: RestClient): C
       if (!isAsked) await deleteAll(info, namespace);
       await count(info, namespace, left);
     } catch (error) {
-      // Its definition has gone meanwhile, and took it along.
+      // The resource's CRD has gone meanwhile, and took its objects along.
       if (isNotFound(error)) return;
       left.failures.push(errorMessage(error));
     }

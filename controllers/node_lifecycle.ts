@@ -25,7 +25,7 @@ export const leaseNamespace = "kube-node-lease";
 /** The key of no node. One timer serves all that are well: one for each would keep an idle process awake. */
 const rollCall = "";
 
-/** What this process saw of one node, in its own monotonic time. */
+/** This process's observations of one node, in its own monotonic time. */
 interface Memory {
   /** The Lease's renewTime and the status's last heartbeat: changes whenever the kubelet said something. */
   sign: string;

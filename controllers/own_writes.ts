@@ -60,7 +60,7 @@ export class OwnWrites {
       for (const [other, waits] of this.#waits) if (waits.every(isSeen)) this.#waits.delete(other);
     }
     const waits = this.#waits.get(key) ?? [];
-    // Of many writes through one informer the last is enough.
+    // Among many writes seen through one informer, waiting for the last is enough.
     const others = wait.kind === "version"
       ? waits.filter((each) =>
         each.kind !== "version" || each.informer !== wait.informer || !atLeast(wait.version, each.version)

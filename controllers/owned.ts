@@ -7,7 +7,10 @@ import { index } from "./informers.ts";
 import * as limits from "./limits.ts";
 import type { Enqueue } from "./runner.ts";
 
-/** What a core decides about: the children that `owner` controls, and those of its namespace that nothing controls. */
+/**
+ * Returns the children that a core decides about: those that `owner` controls, and those in its namespace without a
+ * controller.
+ */
 export function claimable<T extends KubeObject>(children: Informer<T>, owner: Readonly<KubeObject>): Readonly<T>[] {
   const { uid = "", namespace = "" } = owner.metadata ?? {};
   return [...children.byIndex(index.controller, uid), ...children.byIndex(index.orphan, namespace)];

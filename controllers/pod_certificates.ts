@@ -30,7 +30,7 @@ interface Deps {
 /** Not the cluster's own authority, whose client certificates open the API and the store. */
 const authoritySecret = { namespace: "kube-system", name: "pod-identity-ca" };
 
-/** Those whose feature gates are on. */
+/** Returns the controllers whose feature gates are on. */
 export function podCertificateControllers(deps: Deps): Controller[] {
   const { trustBundles, podCertificateRequests } = deps.informers;
   return [

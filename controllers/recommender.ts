@@ -31,7 +31,7 @@ import type { Controller } from "./runner.ts";
  * a recommender of its own. @param periodMs between two rounds of one that has no history yet
  */
 export function recommenderController(informers: Informers, client: RestClient, periodMs: number): Controller {
-  /** By the autoscaler's uid. */
+  /** The history of each autoscaler, by its UID. */
   const histories = new Map<string, History>();
 
   function ours({ group, resource }: ResourceInfo): Watched | undefined {

@@ -24,7 +24,7 @@ import { type Rebase } from "../api/time.ts";
 /** Asks for `key` to be reconciled, now or later. */
 export type Enqueue = (key: string, afterMs?: number) => void;
 
-/** What a controller may use while it reconciles one key. */
+/** The context that a controller may use while it reconciles one key. */
 export interface ReconcileContext {
   /** Aborts when leadership is lost: nothing more may be written. */
   readonly signal: AbortSignal;
@@ -44,7 +44,7 @@ export interface ReconcileContext {
 /** One control loop. Its `sync` builds a view from the informers, asks its core, and carries the decision out. */
 export interface Controller {
   readonly name: string;
-  /** What upstream calls its work queue, where that is not `name`: the label of its metrics. */
+  /** Upstream's name for the controller's work queue, if it differs from `name`. It labels the queue's metrics. */
   readonly queueName?: string;
   readonly workers?: number;
   /**

@@ -16,7 +16,7 @@ const finalCodes = [400, 403, 405, 413, 422];
 
 /** A new leader begins anew, which costs no writes for what is done. */
 interface Pass {
-  /** Of the resource's definition when it began: a later one may store another version. */
+  /** The generation of the resource's CRD when the pass began. A later one may store another version. */
   readonly generation: number | undefined;
   /** Keys of the objects. */
   readonly left: Set<string>;
@@ -24,7 +24,7 @@ interface Pass {
 
 /** Patches every object of a resource with nothing. An apiserver then writes those that are of an old version or key. */
 export function storageMigrator(migrations: Informer<Migration>, informers: Informers, client: RestClient): Controller {
-  /** By the migration's uid. */
+  /** The pass of each migration, by its UID. */
   const passes = new Map<string | undefined, Pass>();
 
   /** @returns why it cannot be done @throws where another try may help */

@@ -37,7 +37,7 @@ export function clusterAutoscaler(
   let template: Template | undefined;
   /** When each machine was first seen without a Node, monotonic. */
   let missedAt = new Map<string, number>();
-  /** What each refused pod was told last, by uid. */
+  /** The last message that each refused pod got, by UID. */
   let told = new Map<string | undefined, string>();
 
   async function viewPool(): Promise<PoolView | undefined> {

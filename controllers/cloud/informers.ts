@@ -18,7 +18,7 @@ export interface CloudInformers {
   readonly pods: Informer<Pod>;
   readonly daemonSets: Informer<DaemonSet>;
   readonly budgets: Informer<PodDisruptionBudget>;
-  /** Of the autoscaler's own ConfigMap. */
+  /** Watches the autoscaler's own status ConfigMap. */
   readonly status: Informer<ConfigMap>;
   readonly all: readonly Watched[];
 }

@@ -15,12 +15,15 @@ export interface CloudProvider {
 export interface Pool {
   readonly min: number;
   readonly max: number;
-  /** Those that exist or are being made, and those that could be made, the preferred first. @param nodes whose names are taken */
+  /**
+   * Lists the instances that exist or are being created, and the vacancies for new ones, the preferred first.
+   * @param nodes whose names are taken
+   */
   list(
     nodes: readonly Readonly<Node>[],
   ): Promise<{ readonly instances: readonly Instance[]; readonly vacancies: readonly Instance[] }>;
   /** When it resolves, `list` has them as instances. Their Nodes may come later. */
   create(names: readonly string[]): Promise<void>;
-  /** Their pods have left, but for daemons and static pods. It may leave their Nodes behind. */
+  /** Removes instances whose pods have left, except for daemons and static pods. It may leave their Nodes behind. */
   remove(names: readonly string[]): Promise<void>;
 }

@@ -32,8 +32,8 @@ interface Announced {
 }
 
 /**
- * What a core wants done, in order; the runner stops at the first failure. Each write carries its precondition: the
- * resourceVersion of the object it was decided on, or its uid.
+ * A write that a core asks for. The runner performs them in order, and stops at the first failure. Each carries its
+ * precondition: the resourceVersion of the object it was decided on, or its UID.
  */
 export type Action =
   | ({ readonly kind: "create"; readonly info: ResourceInfo; readonly object: KubeObject } & Announced)
@@ -51,7 +51,7 @@ export type Action =
     readonly anyVersion?: boolean;
     /** The precondition is the version that the action before this one wrote, of the same object. */
     readonly followsLast?: boolean;
-    /** Who becomes the owner by it: one more precondition is that he is not deleted. */
+    /** The object that becomes the owner by this write. A further precondition is that it is not being deleted. */
     readonly adopter?: Adopter;
   } & Announced)
   | ({

@@ -23,7 +23,7 @@ const usualTolerance = "0.1";
 export interface AutoscalerView {
   readonly spec: V2HorizontalPodAutoscalerSpec;
   readonly namespace: string;
-  /** What the target's scale says in its spec and its status. */
+  /** The replica counts in the spec and the status of the target's scale. */
   readonly replicas: number;
   readonly presentReplicas: number;
   /** The target's pods with a reading for each metric, or why its selector is of no use. */
@@ -35,7 +35,7 @@ export interface Refusal extends Problem {
   readonly reason: string;
 }
 
-/** What is to be said of a round. */
+/** The conditions and events that a round reports. */
 export interface Findings {
   readonly verdicts: readonly NewCondition[];
   readonly events: readonly Pick<PendingEvent, "type" | "reason" | "message">[];

@@ -11,7 +11,7 @@ import {
   type Workload,
 } from "./autoscaler_replicas.ts";
 
-/** What a metrics API answered. */
+/** The response of a metrics API. */
 export type Reading = readonly Sample[] | Problem;
 
 export interface Proposal {
@@ -30,7 +30,7 @@ export interface Failure extends Problem {
 interface Source {
   readonly title: string;
   readonly subject: string;
-  /** What stands before any problem, and before one of the metrics API besides. */
+  /** The prefixes of messages: one for any problem, and a further one for a problem of the metrics API. */
   readonly failed: string;
   readonly unread: string;
   estimate(samples: readonly Sample[]): Estimate;
@@ -114,7 +114,7 @@ function sourceOf(spec: V2MetricSpec, workload: Workload, namespace: string, now
   };
 }
 
-/** Which series of a metric are meant, as a label selector; undefined where none, or none that can be read, is given. */
+/** Returns the label selector for a metric's series, or undefined if none is given or it is invalid. */
 export function seriesText({ selector }: V2MetricIdentifier): string | undefined {
   const parsed = validateLabelSelector(selector, "").length > 0 ? undefined : selectorFromObject(selector);
   return parsed === undefined ? undefined : formatSelector(parsed);

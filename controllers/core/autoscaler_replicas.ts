@@ -10,7 +10,7 @@ const startingMs = 300_000;
 const firstReadinessMs = 30_000;
 
 export interface Sample {
-  /** Of the pod or object that it describes. */
+  /** The name of the pod or object that the sample describes. */
   readonly name: string;
   readonly milli: number;
   /** When the time that it was measured over began, ms since the epoch. */
@@ -18,7 +18,7 @@ export interface Sample {
 }
 
 export interface Workload {
-  /** What its scale's spec and status say. */
+  /** The replica counts in the spec and the status of the workload's scale. */
   readonly replicas: number;
   readonly presentReplicas: number;
   readonly pods: readonly Readonly<Pod>[];

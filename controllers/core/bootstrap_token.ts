@@ -31,7 +31,7 @@ export function reconcileToken(secret: Readonly<Secret>, now: number, rebase: Re
   return decide([], Math.min(left, limits.requestLookMs));
 }
 
-/** What signs cluster-info, by token id: those that may sign and whose time is not over. */
+/** Returns the secrets that sign cluster-info, by token ID: those of tokens that may sign and have not expired. */
 export function signingTokens(all: readonly Readonly<Secret>[], now: number): Map<string, string> {
   const tokens = new Map<string, string>();
   for (const secret of all) {

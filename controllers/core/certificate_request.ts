@@ -11,7 +11,7 @@ export const clientSigner = "kubernetes.io/kube-apiserver-client";
 const kubeletClientSigner = "kubernetes.io/kube-apiserver-client-kubelet";
 const kubeletServingSigner = "kubernetes.io/kubelet-serving";
 
-/** What a PKCS#10 request says of its subject. */
+/** The subject of a PKCS#10 request. */
 export interface Subject {
   readonly commonName: string;
   readonly organizations: readonly string[];
@@ -33,7 +33,7 @@ export function phaseOf({ status }: Readonly<CertificateSigningRequest>): Phase 
 
 /** A right that, where the requester has it, has the request approved without anybody. */
 export interface AutoApproval {
-  /** Of certificatesigningrequests; the verb is `create`. */
+  /** The subresource of certificatesigningrequests on which the requester needs the verb `create`. */
   readonly subresource: "selfnodeclient" | "nodeclient";
   readonly message: string;
 }

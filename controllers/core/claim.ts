@@ -30,16 +30,16 @@ export function workloadSelector(
 }
 
 /**
- * Which of `children` are `owner`'s, with the patches that make it so: an orphan that matches the selector is adopted,
- * what is owned but no longer matches is released. What another controls is left alone. A patch's precondition is the
- * child's resourceVersion, so that two controllers cannot adopt one child.
+ * Returns the `children` that belong to `owner`, with the patches that make it so. An orphan that matches the selector
+ * is adopted, and a child that no longer matches is released. A child of another controller is left alone. A patch's
+ * precondition is the child's resourceVersion, so that two controllers cannot adopt one child.
  * @param isEligible what a child must be beside what the selector asks
  */
 export function claim<T extends KubeObject>(
   owner: {
     readonly info: ResourceInfo;
     readonly object: Readonly<KubeObject>;
-    /** What an adopted child is held by from then on. */
+    /** An adopted child gets this finalizer. */
     readonly finalizer?: string;
   },
   selector: Selector,

@@ -1,4 +1,7 @@
-/** What the containers of one name have used, over all pods of a workload. The numbers are the defaults of upstream's recommender. */
+/**
+ * This module records the usage of the containers of one name, over all pods of a workload. The constants are the
+ * defaults of upstream's recommender.
+ */
 import { formatTime, parseTime } from "../../api/time.ts";
 import type { UsageCheckpoint } from "../../api/vertical_autoscalers.ts";
 import { dayMs, UsageHistogram } from "./usage_histogram.ts";
@@ -31,7 +34,7 @@ interface PodDay {
   readonly endsAt: number;
   timestamp: string;
   used: number;
-  /** What was used, or what a kill has shown to be needed. */
+  /** The peak that has been counted: the memory used, or the need that an OOM kill has shown. */
   counted: number | undefined;
 }
 
@@ -77,7 +80,7 @@ export class ContainerUsage {
     this.#raise(day, Math.max(1.2 * had, had + 100 * mebibyte));
   }
 
-  /** Their samples stay. */
+  /** Forgets all other pods, but keeps their samples. */
   forgetPodsBut(pods: ReadonlySet<string>): void {
     for (const pod of this.#days.keys()) if (!pods.has(pod)) this.#days.delete(pod);
   }

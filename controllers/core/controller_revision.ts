@@ -16,11 +16,11 @@ import { claim, controllerReference } from "./claim.ts";
 /** An owner's name is cut to this many characters in its revisions' names (upstream's bound). */
 const ownerNameMax = 223;
 
-/** Whose history it is, and what its present revision has to hold. */
+/** The owner of a history of revisions, with the content of its present revision. */
 export interface RevisionedOwner {
   readonly info: ResourceInfo;
   readonly object: Readonly<KubeObject>;
-  /** What the present revision holds: see {@linkcode templatePatch}. */
+  /** The content of the present revision: see {@linkcode templatePatch}. */
   readonly data: unknown;
   /** Labels of the present revision; {@linkcode hashLabel} is added. */
   readonly labels: Readonly<Record<string, string>> | undefined;
@@ -37,7 +37,7 @@ export interface History {
   readonly olds: readonly Readonly<ControllerRevision>[];
   /** Others that hold the same as the current one. Upstream's DaemonSets move their pods and delete them. */
   readonly duplicates: readonly Readonly<ControllerRevision>[];
-  /** What belongs into `status.collisionCount`. */
+  /** The value for `status.collisionCount`. */
   readonly collisionCount: number | undefined;
   /** Creates the current revision, or gives it the newest number: a template that comes back is the newest again. */
   readonly actions: readonly Action[];
@@ -63,14 +63,14 @@ export function revisionHash(revision: Readonly<ControllerRevision>, hashLabel: 
   return revision.metadata?.labels?.[hashLabel] ?? revision.metadata?.name ?? "";
 }
 
-/** By number; of equal numbers the older first. */
+/** Orders revisions by number, and equal numbers by age. */
 export function byRevision(a: Readonly<ControllerRevision>, b: Readonly<ControllerRevision>): number {
   return a.revision - b.revision || byCreation(a, b);
 }
 
 /**
- * Which of `revisions` are the owner's, oldest first, and the patches that adopt and release. Take that step before any
- * other: an adoption changes what the next one sees.
+ * Returns the owner's `revisions`, oldest first, and the patches that adopt and release. Call it before any other step,
+ * because an adoption changes the next one's input.
  * @param revisions of the namespace: what the owner controls and what nothing controls
  */
 export function claimRevisions(

@@ -1,4 +1,4 @@
-/** Which start of a CronJob is due, and when to look again. */
+/** This module computes the start of a CronJob that is due, and when to check again. */
 import type { CronJob } from "../../api/gen/types.ts";
 import type { Schedule } from "../../api/cron.ts";
 import { isFromTheFuture, parseTime } from "../../api/time.ts";
@@ -16,7 +16,10 @@ export interface Due {
   readonly isTooMany: boolean;
 }
 
-/** Of the starts that were missed only the latest is made up for. @param now ms since the epoch */
+/**
+ * Returns the start that is due. Among several that were missed, only the latest is run.
+ * @param now ms since the epoch
+ */
 export function due(cronJob: Readonly<CronJob>, schedule: Schedule, now: number): Due {
   const earliest = earliestOf(cronJob, now);
   const deadline = cronJob.spec.startingDeadlineSeconds;

@@ -7,7 +7,7 @@ import { isUpdated } from "./daemon_pods.ts";
 import { allowsSurge, type Changes, type DaemonState } from "./daemon_rolling.ts";
 import { isFromTheFuture } from "../../api/time.ts";
 
-/** Of a node on which a daemon failed: how long the next failed one stays, from when. */
+/** The back-off of a node on which a daemon has failed: how long the next failed pod stays, and from when. */
 export interface FailedPod {
   readonly delayMs: number;
   /** ms since the epoch */
@@ -17,7 +17,7 @@ export interface FailedPod {
 /** The first failed pod goes at once, later ones after 1 s, 2 s, 4 s, up to 15 min (upstream's). */
 const backoff = { initialMs: 1_000, maxMs: 15 * 60_000 };
 
-/** What is remembered when a failed pod is deleted. A node that was quiet for long begins anew. */
+/** Returns the back-off after a failed pod is deleted. A node without failures for long begins anew. */
 export function failedAgain(before: FailedPod | undefined, now: number): FailedPod {
   const previousMs = before === undefined || isForgotten(before, now) ? undefined : before.delayMs;
   return { delayMs: nextDelayMs(backoff, previousMs), since: now };

@@ -12,7 +12,7 @@ const generationAnnotation = "deprecated.daemonset.template.generation";
 /** `run`: a node is to have a pod. `stay`: it gets none, but keeps the one it has. `leave`: it must not have one. */
 export type Verdict = "run" | "stay" | "leave";
 
-/** What decides about nodes, compiled once for all of them. */
+/** The template's constraints on nodes, compiled once for all of them. */
 export interface Placement {
   readonly nodeName: string;
   readonly affinity: CompiledAffinity;
@@ -113,7 +113,7 @@ export function templateGeneration({ metadata }: Readonly<DaemonSet>): string | 
   return text !== undefined && /^-?[0-9]+$/.test(text) ? text : undefined;
 }
 
-/** By what the pods of the present template are known. */
+/** The marks by which the pods of the present template are recognized. */
 export interface TemplateMark {
   /** The present revision's. */
   readonly hash: string;

@@ -3,12 +3,14 @@ import { scaledValue } from "../../api/int_or_string.ts";
 import { isPodAvailable } from "../../api/pods.ts";
 import { isUpdated, type TemplateMark, type Verdict } from "./daemon_pods.ts";
 
-/** What a DaemonSet has on its nodes, as its steps see it. */
+/** The state of a DaemonSet's pods and nodes, as its steps see it. */
 export interface DaemonState extends TemplateMark {
   readonly daemonSet: Readonly<DaemonSet>;
   /** Every node that there is, by name. */
   readonly verdicts: ReadonlyMap<string, Verdict>;
-  /** Its pods by the node they are on or meant for, the one that counts first; no entry is empty. */
+  /**
+   * The DaemonSet's pods by the node that they are on or meant for, with the one that counts first. No entry is empty.
+   */
   readonly podsByNode: ReadonlyMap<string, readonly Readonly<Pod>[]>;
   /** ms since the epoch */
   readonly now: number;
@@ -80,7 +82,8 @@ function replace(state: DaemonState, maxUnavailable: number): Changes {
     else if (pair.now !== undefined) unavailable += isAvailable(state, pair.now) ? 0 : 1;
     else if (pair.old !== undefined) (isAvailable(state, pair.old) ? candidates : useless).push(pair.old);
   }
-  // What a rollout leaves behind that another one overtakes must not raise the budget. @see kubernetes#123232
+  // Pods left behind by a rollout that another has overtaken must not raise the budget.
+  // @see kubernetes#123232
   unavailable += useless.length;
   const budget = Math.max(0, maxUnavailable - unavailable);
   return { createOn: [], remove: [...useless, ...candidates.slice(0, budget)] };

@@ -32,7 +32,7 @@ export interface DaemonSetView {
   readonly pods: readonly Readonly<Pod>[];
   /** The same of ControllerRevisions. */
   readonly revisions: readonly Readonly<ControllerRevision>[];
-  /** What has this name in the namespace, whoever owns it. */
+  /** Finds the revision of this name in the namespace, whoever owns it. */
   readonly revisionNamed: (name: string) => Readonly<ControllerRevision> | undefined;
   /** Nodes whose pod failed and was replaced lately. */
   readonly failed: ReadonlyMap<string, FailedPod>;
@@ -150,7 +150,7 @@ function scheduledFirst(a: Readonly<Pod>, b: Readonly<Pod>): number {
 
 function podActions({ daemonSet, hash }: DaemonState, { createOn, remove }: Changes, burst: number): Action[] {
   const made = createOn.slice(0, burst).map((node) => daemonPod(daemonSet, node, hash));
-  // What cannot be created (a quota, say) must not keep pods that have to go.
+  // A pod that cannot be created, as under a quota, must not hold up the pods that have to go.
   return [
     // A pod that seems unavailable costs nothing to delete, unless it has become ready since.
     ...(remove.length === 0
@@ -167,7 +167,7 @@ function statusUpdate(state: DaemonState, history: History): Action[] {
   return [{ kind: "updateStatus", info: daemonSets, object: { ...daemonSet, status } as DaemonSet }];
 }
 
-/** Of several pods on a node the first counts. */
+/** Computes the status. If a node has several pods, the first counts. */
 function statusOf(state: DaemonState, collisionCount: number | undefined): DaemonSetStatus {
   const { daemonSet, verdicts, podsByNode, now } = state;
   const counts = {

@@ -39,7 +39,7 @@ export interface DeploymentView {
   readonly replicaSets: readonly Readonly<ReplicaSet>[];
   /** Pods of the Deployment's ReplicaSets, terminating ones too. */
   readonly pods: readonly Readonly<Pod>[];
-  /** What has the name that the next ReplicaSet would get, whoever owns it. */
+  /** The ReplicaSet that has the name which the next one would get, whoever owns it. */
   readonly namesake: Readonly<ReplicaSet> | undefined;
   /** Why the last try to create a ReplicaSet failed, if it did. */
   readonly createFailure: string | null;

@@ -42,7 +42,7 @@ export interface Sets {
 export function setsOf(deployment: Readonly<Deployment>, owned: readonly Readonly<ReplicaSet>[]): Sets {
   const ordered = [...owned].sort(byCreation);
   const template = deployment.spec?.template;
-  // Of several with one template the oldest is taken, always the same one.
+  // If several ReplicaSets have the template, the oldest is taken, so that the choice is stable.
   const current = ordered.find((each) => sameTemplate(each.spec?.template, template));
   const members = ordered.map((replicaSet, age): Member => ({
     replicaSet,
@@ -126,7 +126,7 @@ function sizeAnnotations(deployment: Readonly<Deployment>): Record<string, strin
   return { [desiredAnnotation]: String(desired), [maxAnnotation]: String(desired + fencepostsOf(deployment).surge) };
 }
 
-/** Of 64 bits, as upstream's: people and tests set it to anything. */
+/** Returns the revision in 64 bits, as upstream does, since people and tests set it to anything. */
 export function revisionOf(object: { metadata?: { annotations?: Record<string, string> } }): bigint {
   const text = object.metadata?.annotations?.[revisionAnnotation] ?? "";
   return /^\d{1,19}$/.test(text) ? BigInt(text) : 0n;

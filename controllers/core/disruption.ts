@@ -11,7 +11,7 @@ export interface DisruptionView {
   readonly budget: Readonly<PodDisruptionBudget>;
   /** Pods that the budget selects. */
   readonly pods: readonly Readonly<Pod>[];
-  /** By the uid of what controls pods; what is not here is not known. */
+  /** The scale of each pod controller, by its UID. One that is absent is unknown. */
   readonly scales: ReadonlyMap<string, Scale>;
 }
 
@@ -131,7 +131,7 @@ function stillDisrupted(
   return { disrupted, notDeleted, requeueAfterMs };
 }
 
-/** What cannot be judged may not be disrupted. */
+/** A budget that cannot be evaluated allows no disruption. */
 function failed(budget: Readonly<PodDisruptionBudget>, why: string, now: number): Decision {
   const status = {
     ...budget.status,
@@ -143,7 +143,10 @@ function failed(budget: Readonly<PodDisruptionBudget>, why: string, now: number)
   return decide([...sameStatus(status, budget.status) ? [] : [update(budget, status)], { kind: "announce", event }]);
 }
 
-/** Those of other controllers stay. A generation that could not be judged is not observed. */
+/**
+ * Returns the budget's conditions, keeping those of other controllers. A generation that could not be evaluated is not
+ * observed.
+ */
 function conditionsOf(
   { metadata, status: stored }: Readonly<PodDisruptionBudget>,
   reason: "SufficientPods" | "InsufficientPods" | "SyncFailed",

@@ -1,4 +1,7 @@
-/** Which zones and nodes an endpoint is meant for. @see KEP-4444 (trafficDistribution), KEP-2433 (topology-mode) */
+/**
+ * This module computes the topology hints: the zones and nodes that an endpoint is meant for.
+ * @see KEP-4444 (trafficDistribution), KEP-2433 (topology-mode)
+ */
 import type { Endpoint, Node, Service } from "../../api/gen/types.ts";
 import { compareStrings } from "../../api/go_text.ts";
 import { parseMilli } from "../../api/quantity.ts";

@@ -95,7 +95,7 @@ export function takeSpare(unused: Readonly<EndpointSlice>[], addressType: string
   return at < 0 ? undefined : unused.splice(at, 1)[0];
 }
 
-/** What a slice is to hold. */
+/** The desired content of an EndpointSlice. */
 interface Content {
   /** Absent where none is there for it yet. */
   readonly slice?: Readonly<EndpointSlice>;

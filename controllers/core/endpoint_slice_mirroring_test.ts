@@ -11,7 +11,7 @@ function endpoints(ips: readonly string[], labels: Record<string, string> = {}):
   };
 }
 
-/** What a first look creates. */
+/** Returns the slices that a first reconciliation creates. */
 function made(object: Endpoints): EndpointSlice[] {
   const { actions } = reconcileMirroring({ endpoints: object, service, slices: [] });
   return actions.map((action) => {

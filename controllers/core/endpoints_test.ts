@@ -31,7 +31,7 @@ function decideOn(pods: readonly Pod[], of: Service | undefined = service(), cur
   return reconcileEndpoints({ service: of, pods, current }).actions;
 }
 
-/** What is made when there is none yet. */
+/** Returns the Endpoints object that is created when there is none yet. */
 function made(pods: readonly Pod[], of: Service = service()): Endpoints {
   const [action] = decideOn(pods, of);
   assert.ok(action?.kind === "create");

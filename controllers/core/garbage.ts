@@ -6,9 +6,9 @@ export const foregroundFinalizer = "foregroundDeletion";
 export const orphanFinalizer = "orphan";
 
 /**
- * What is known of an owner: `solid` exists, `waiting` exists but waits for its dependents to go (foreground), `absent`
- * was looked up live and is not there (or another object has its name), `unresolvable` cannot be told: its kind is not
- * served, or it is namespaced while the dependent is not.
+ * The state of an owner. `solid` exists; `waiting` exists but waits for its dependents to go (foreground); `absent` was
+ * looked up live and is not there, or another object has its name; `unresolvable` cannot be looked up, because its kind
+ * is not served, or it is namespaced while the dependent is not.
  */
 export type OwnerState = "solid" | "waiting" | "absent" | "unresolvable";
 
@@ -22,7 +22,7 @@ export interface GarbageView {
   readonly object: Readonly<KubeObject>;
   /** In the order of `metadata.ownerReferences`. */
   readonly owners: readonly { readonly reference: OwnerReference; readonly state: OwnerState }[];
-  /** What refers to the object as an owner. */
+  /** The objects that name this one as an owner. */
   readonly dependents: readonly Dependent[];
 }
 

@@ -70,7 +70,7 @@ function isOver(
   target: JobCondition | undefined,
 ): boolean {
   if (pod.status?.phase === "Succeeded" || job.metadata?.deletionTimestamp !== undefined) return true;
-  // Of a Job that ends, every pod is asked to go; those that have been asked are not waited for.
+  // A Job that ends asks every pod to go, and does not wait for those that have been asked.
   if (target !== undefined && (isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined)) return true;
   if (!hasFailed(job, pod)) return false;
   const delayed = indexes?.delayed.get(completionIndexOf(pod) ?? -1);

@@ -75,7 +75,7 @@ export interface Judgement {
   readonly message: string;
 }
 
-/** What the first rule that matches says of a failed pod; where none does, the failure counts. */
+/** Applies the first rule that matches a failed pod. If none does, the failure counts. */
 export function judge({ spec }: Readonly<Job>, pod: Readonly<Pod>): Judgement {
   const { namespace, name } = pod.metadata ?? {};
   for (const [index, rule] of (spec?.podFailurePolicy?.rules ?? []).entries()) {

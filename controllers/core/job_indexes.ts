@@ -7,7 +7,7 @@ export const failureCountKey = "batch.kubernetes.io/job-index-failure-count";
 export const ignoredFailureCountKey = "batch.kubernetes.io/job-index-ignored-failure-count";
 
 const completionIndexEnv = "JOB_COMPLETION_INDEX";
-/** Of a generated name, what comes before the five characters at its end. */
+/** The longest prefix of a generated name, before the five random characters. */
 const generateNameMax = 58;
 
 /** The pod's index; undefined when it has none that makes sense. */

@@ -1,4 +1,4 @@
-/** What a Job's pods amount to, counted and not yet counted, and whether the Job is over because of it. */
+/** This module tallies a Job's pods, counted and not yet counted, and decides whether the Job is over. */
 import type { Job, JobCondition, Pod, SuccessPolicy } from "../../api/gen/types.ts";
 import { isPodActive, isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { formatTime, parseTime, type Rebase, unstepped } from "../../api/time.ts";

@@ -1,4 +1,4 @@
-/** Which of a Job's pods to make and to remove. */
+/** This module decides which of a Job's pods to create and to remove. */
 import type { Job, Pod } from "../../api/gen/types.ts";
 import { jobs, pods as podsInfo } from "../../api/resources.ts";
 import type { Action } from "./action.ts";
@@ -92,7 +92,7 @@ function createIndexed(
   return waits.size === 0 ? changes : { ...changes, waitMs: Math.min(...waits.values()) };
 }
 
-/** What the next pod of an index is told of those before it. */
+/** Returns the annotations that tell the next pod of an index how often its predecessors have failed. */
 function failureCounts(job: Readonly<Job>, last: Readonly<Pod> | undefined): Record<string, string> {
   if (job.spec?.backoffLimitPerIndex === undefined) return {};
   if (last === undefined) return { [failureCountKey]: "0" };

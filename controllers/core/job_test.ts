@@ -295,7 +295,7 @@ function walk(seed: number, spec: Partial<JobSpec>): void {
   const chance = (one: number) => random.int(one) === 0;
   const world = new JobWorld(spec);
   world.uncountedMax = 2;
-  /** What became of each pod, as long as the Job held it. */
+  /** The final phase of each pod, as long as the Job held it. */
   const truth = new Map<string, "Succeeded" | "Failed">();
   const failsWhenDeleted = spec.podReplacementPolicy !== "Failed";
   for (let step = 0; step < 2_000 && world.job.status?.completionTime === undefined; step++) {

@@ -4,7 +4,7 @@ import type { Namespace } from "../../api/gen/types.ts";
 import { namespaces } from "../../api/resources.ts";
 import { decide, type Decision } from "./action.ts";
 
-/** What a live look at a Terminating namespace found. */
+/** The result of a live listing of a Terminating namespace. */
 export interface NamespaceView {
   readonly namespace: Readonly<Namespace>;
   /** Objects left, by `resource.group` (`pods.`, `deployments.apps`); none with 0. */

@@ -3,7 +3,7 @@ import { nodes } from "../../api/resources.ts";
 import { cidrText, CidrValue, IpValue, masked, parseCidr } from "../../base/ip.ts";
 import { type Action, byCreation, eventsFor } from "./action.ts";
 
-/** Of each node's range (--node-cidr-mask-size). */
+/** The prefix length of each node's range (--node-cidr-mask-size). */
 const prefix = 24;
 const blockSize = 2 ** (32 - prefix);
 

@@ -22,7 +22,9 @@ export interface ZoneHealth {
   lost: number;
 }
 
-/** By zone. Nodes that are expected to be away now and then say so by a label, and do not count. */
+/**
+ * Returns the health of each zone. Nodes that are expected to be away now and then say so by a label, and do not count.
+ */
 export function surveyZones(
   nodes: readonly Readonly<Node>[],
   isLost: (node: Readonly<Node>) => boolean,

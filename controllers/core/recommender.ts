@@ -29,7 +29,7 @@ import { dayMs } from "./usage_histogram.ts";
 /** A container that was not measured for so long is forgotten. */
 const historyMs = 8 * dayMs;
 
-/** By the container's name. */
+/** The usage of each container, by its name. */
 export type History = Map<string, ContainerUsage>;
 
 /** A problem: the target, or the metrics, cannot be read. */

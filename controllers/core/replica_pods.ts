@@ -1,4 +1,4 @@
-/** What the controllers that make pods of a template have in common. */
+/** This module has the code shared by the controllers that make pods from a template. */
 import type { Pod, PodTemplateSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { isPodAvailable, isPodReady, podCondition } from "../../api/pods.ts";

@@ -11,13 +11,13 @@ import { nextAvailable, podCreation, podDeletion, podFromTemplate } from "./repl
 
 export interface ReplicaSetView {
   readonly replicaSet: Readonly<ReplicaSet>;
-  /** What it is: a ReplicaSet unless said otherwise. A ReplicationController is kept by the same rules. */
+  /** The object's resource, by default ReplicaSets. A ReplicationController is kept by the same rules. */
   readonly info?: ResourceInfo;
   /** Pods of the namespace that it controls, and those that nothing controls. */
   readonly pods: readonly Readonly<Pod>[];
   /** Active pods of ReplicaSets with the same owner, by node; used when pods are to be deleted. */
   readonly neighbours: ReadonlyMap<string, number>;
-  /** What went wrong the last time, if it did. */
+  /** The failure of the last reconciliation, if there was one. */
   readonly failure: { readonly verb: "create" | "delete"; readonly message: string } | null;
   /** Pods that may be created or deleted at once. */
   readonly burst: number;

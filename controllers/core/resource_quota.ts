@@ -29,7 +29,7 @@ export function reconcileQuota(quota: Readonly<ResourceQuota>, counted: readonly
   const used: Record<string, string> = {};
   for (const [name, limit] of Object.entries(quota.spec?.hard ?? {})) {
     hard[name] = canonicalQuantity(limit);
-    // Of a name that nothing counts in, the usage is unknown.
+    // The usage of a name that no resource counts in is unknown.
     if (!counted.some(({ info }) => countsIn(info, name))) continue;
     used[name] = formatQuantity(total.get(name) ?? quantityFromInteger(0));
   }

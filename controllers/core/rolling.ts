@@ -6,14 +6,14 @@ export interface Share {
   readonly name: string;
   /** Order of creation, oldest first. */
   readonly age: number;
-  /** What its spec asks for, or is about to. */
+  /** The replicas that the ReplicaSet's spec asks for, or is about to. */
   replicas: number;
   /**
    * Pods that its status counts: more than `replicas` while it has not followed a shrinking yet. Infinity while its
    * controller has not seen its last change at all, and may still be making pods for an earlier size.
    */
   readonly present: number;
-  /** What its status says is available. */
+  /** The available replicas in the ReplicaSet's status. */
   readonly available: number;
   /** replicas + maxSurge of the Deployment when this was scaled last; 0 when not recorded. */
   readonly maxReplicasBefore: number;
@@ -71,7 +71,7 @@ export function shrinkOld(
     mayGo -= sick;
     shrank += sick;
   }
-  // What is available but no longer asked for is about to go: it must not be counted on.
+  // Pods that are available but no longer wanted are about to go, and must not be counted on.
   let spare = all.reduce((sum, share) => sum + Math.min(share.replicas, share.available), 0) - minAvailable;
   for (const old of ordered) {
     const gone = Math.max(0, Math.min(old.replicas, spare));

@@ -46,7 +46,7 @@ function deletes({ spec }: Readonly<StatefulSet>): { readonly whenDeleted: boole
   return { whenDeleted: policy?.whenDeleted === "Delete", whenScaled: policy?.whenScaled === "Delete" };
 }
 
-/** Whose claim it is: the set, and the pod of its ordinal. */
+/** The possible owners of a claim: the set, and the pod of its ordinal. */
 export interface ClaimOwners {
   readonly set: Readonly<StatefulSet>;
   readonly pod: Readonly<Pod>;
@@ -62,9 +62,9 @@ export interface Ownership {
 }
 
 /**
- * Which owners a claim should have by the set's policy. The set owns what goes with the set, a pod that is scaled down
- * what goes with it; then the garbage collector does the rest. What an earlier set or pod of the same name owns is left
- * to the garbage collector.
+ * Returns the owners that a claim should have under the set's policy. The set owns a claim that goes with the set, and
+ * a pod that is scaled down owns one that goes with it; the garbage collector does the rest. A claim owned by an
+ * earlier set or pod of the same name is left to the garbage collector.
  */
 export function ownershipOf(claim: Readonly<PersistentVolumeClaim>, { set, pod, scaledDown }: ClaimOwners): Ownership {
   const references = claim.metadata?.ownerReferences ?? [];

@@ -26,8 +26,8 @@ export function isInRange(set: Readonly<StatefulSet>, ordinal: number): boolean 
 }
 
 /**
- * What `name` says of a pod of this set; undefined when it is none of its names. `web-01` is none, though upstream takes
- * it for another `web-1`: of one ordinal there is one pod.
+ * Returns the ordinal in a pod's name, or undefined if the name is not one of this set's. `web-01` is not, though
+ * upstream takes it for another `web-1`: each ordinal has one pod.
  */
 export function ordinalIn(set: Readonly<StatefulSet>, name: string): number | undefined {
   const prefix = `${set.metadata?.name ?? ""}-`;
@@ -95,8 +95,8 @@ function volumesOf(set: Readonly<StatefulSet>, ordinal: number, others: readonly
 }
 
 /**
- * What a pod lacks of its identity and its volumes, as a merge patch: adopted pods may lack both. The server refuses
- * to change the volumes of a pod; upstream asks all the same, and its users see why in an Event.
+ * Returns the parts of its identity and volumes that a pod lacks, as a merge patch; adopted pods may lack both. The
+ * server refuses to change a pod's volumes. Upstream asks all the same, and its users see why in an Event.
  */
 export function missingIdentity(
   set: Readonly<StatefulSet>,

@@ -28,7 +28,7 @@ export interface StatefulSetView {
   readonly pods: readonly Readonly<Pod>[];
   /** The same of ControllerRevisions. */
   readonly revisions: readonly Readonly<ControllerRevision>[];
-  /** What has this name in the namespace, whoever owns it. */
+  /** Finds the revision of this name in the namespace, whoever owns it. */
   readonly revisionNamed: (name: string) => Readonly<ControllerRevision> | undefined;
   readonly claimNamed: (name: string) => Readonly<PersistentVolumeClaim> | undefined;
   /** Pods that may be created at once. */
@@ -91,7 +91,7 @@ function ordinalOf(set: Readonly<StatefulSet>, pod: Readonly<Pod>): number | und
   return ordinalIn(set, pod.metadata?.name ?? "");
 }
 
-/** What is in use does not count towards the limit. */
+/** Revisions that are in use do not count towards the history limit. */
 function withoutOldHistory({ set, pods, current }: StatefulState, { olds, duplicates }: History): Action[] {
   const used = new Set([current.metadata?.name, ...[...pods.values()].map(revisionOf)]);
   const unused = [...olds, ...duplicates].filter((each) => !used.has(each.metadata?.name)).sort(byRevision);

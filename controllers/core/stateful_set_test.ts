@@ -351,7 +351,10 @@ function disturb(world: StatefulWorld, random: Prng): void {
   }
 }
 
-/** What the core did in one step, judged by what it could see then. Creating a name that exists throws by itself. */
+/**
+ * Checks the core's actions in one step against the state that it could see. Creating a name that exists throws by
+ * itself.
+ */
 function check(world: StatefulWorld, before: ReadonlyMap<string, Pod>, ordered: boolean, at: string): void {
   const { set } = world;
   const start = set.spec?.ordinals?.start ?? 0;

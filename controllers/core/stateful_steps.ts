@@ -1,4 +1,4 @@
-/** What a StatefulSet does about its pods next: make, mend, remove, replace. */
+/** This module decides a StatefulSet's next actions on its pods: create, repair, remove or replace. */
 import type { ControllerRevision, PersistentVolumeClaim, Pod, StatefulSet } from "../../api/gen/types.ts";
 import { isDeleted } from "../../api/meta.ts";
 import { isPodAvailable, isPodTerminal } from "../../api/pods.ts";
@@ -16,12 +16,12 @@ import {
   templateOf,
 } from "./stateful_pods.ts";
 
-/** What a StatefulSet has, as its steps see it. */
+/** The state of a StatefulSet and its pods, as its steps see it. */
 export interface StatefulState {
   readonly set: Readonly<StatefulSet>;
-  /** Its pods by ordinal, in and outside its range, in ascending order. */
+  /** The set's pods by ordinal, in and outside its range, in ascending order. */
   readonly pods: ReadonlyMap<number, Readonly<Pod>>;
-  /** What pods below the partition are made of, and what the others are. */
+  /** The revision of the pods below the partition, and that of the others. */
   readonly current: Readonly<ControllerRevision>;
   readonly update: Readonly<ControllerRevision>;
   /** The claim of this name in the set's namespace. */
@@ -47,7 +47,7 @@ function inOrder(state: StatefulState): Action[] {
   for (let ordinal = firstOrdinal(set); isInRange(set, ordinal); ordinal++) {
     const pod = state.pods.get(ordinal);
     if (pod === undefined) return [...actions, ...creation(state, ordinal)];
-    // Whatever its exit code: an evicted pod may look as if it had succeeded.
+    // A pod that has ended is replaced whatever its exit code, since an evicted one may look as if it had succeeded.
     if (isPodTerminal(pod)) return [...actions, ...deletion(state, [pod])];
     if (!isAvailable(state, pod)) return isPending(pod) ? [...actions, ...tendClaims(state, ordinal, pod)] : actions;
     actions.push(...tend(state, ordinal, pod));
@@ -56,7 +56,7 @@ function inOrder(state: StatefulState): Action[] {
   for (const [ordinal, pod] of condemned) actions.push(...tendClaims(state, ordinal, pod));
   const last = condemned[0]?.[1];
   if (last === undefined) return [...actions, ...replacement(state)];
-  // Of several that are not available the first may go, when its turn comes.
+  // Among several unavailable pods the first may go, when its turn comes.
   const ailing = condemned.findLast(([, pod]) => !isAvailable(state, pod))?.[1];
   const mayGo = isAvailable(state, last) || last === ailing;
   return mayGo ? [...actions, ...deletion(state, [last])] : actions;
@@ -78,7 +78,7 @@ function inParallel(state: StatefulState): Action[] {
   for (const [ordinal, pod] of condemned) mended.push(...tendClaims(state, ordinal, pod));
   return [
     ...mended,
-    // What cannot be created (a quota, say) must not keep pods that have to go.
+    // A pod that cannot be created, as under a quota, must not hold up the pods that have to go.
     ...deletion(state, [...ended, ...condemned.map(([, pod]) => pod)]),
     ...creations(state, missing),
     ...replacement(state),

@@ -4,7 +4,7 @@ import { podCondition } from "../../api/pods.ts";
 /** When the change happened that a write of endpoints follows: proxies measure their latency from it. */
 export const triggerTimeAnnotation = "endpoints.kubernetes.io/last-change-trigger-time";
 
-/** What is remembered of a Service from one reconciliation to the next. */
+/** The state that is kept for a Service from one reconciliation to the next. */
 export interface Triggers {
   readonly serviceUid: string | undefined;
   /** When each pod's readiness last changed, by name. The API's timestamps sort as text. */

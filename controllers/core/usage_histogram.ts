@@ -6,7 +6,7 @@ export const dayMs = 86_400_000;
 const growth = 1.05;
 const lastBucket = 175;
 const heaviestSaved = 10_000;
-/** What subtraction and decay leave below this is nothing. */
+/** A weight that subtraction and decay leave below this counts as zero. */
 const negligible = 1e-4;
 
 /** Samples that lose half of their weight in a day, in the buckets of upstream's recommender. Times are ms since the epoch. */

@@ -4,7 +4,7 @@ import { bindingMarks } from "../../api/volume_binding.ts";
 import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 
 /**
- * What a volume is by what became of its claim.
+ * Derives a volume's phase from the state of its claim.
  * @param claim of the name in its `claimRef`; null: there is none, for certain
  */
 export function reconcileVolume(
@@ -36,7 +36,7 @@ function release(volume: Readonly<PersistentVolume>): Decision {
   const policy = volume.spec?.persistentVolumeReclaimPolicy;
   if (phase === "Failed" || policy === "Retain" || policy === undefined) return decide([]);
   const provisionedBy = volume.metadata?.annotations?.[bindingMarks.provisionedBy];
-  // Whoever made it removes it.
+  // The volume's provisioner deletes it.
   if (policy === "Delete" && (provisionedBy ?? volume.spec?.csi) !== undefined) return decide([]);
   const [reason, message] = policy === "Delete"
     ? [

@@ -17,7 +17,7 @@ export interface ClaimView {
   readonly claim: Readonly<PersistentVolumeClaim>;
   /** The volume that the claim names. */
   readonly named: Readonly<PersistentVolume> | undefined;
-  /** Those that are kept for the claim, and free ones of its class. */
+  /** The volumes that are reserved for the claim, and the free ones of its class. */
   readonly candidates: readonly Readonly<PersistentVolume>[];
   /** The claim's. */
   readonly storageClass: Readonly<StorageClass> | undefined;
@@ -93,7 +93,7 @@ function provision({ claim, storageClass, canProvision }: ClaimView, className: 
   return decide([...actions, { kind: "announce", event: announce("Normal", "ExternalProvisioning", message) }]);
 }
 
-/** Its user wants one volume and no other. */
+/** Reconciles a claim that names its volume, and so takes no other. */
 function reconcileNamed({ claim, named }: ClaimView): Decision {
   if (named === undefined) return decide([]);
   const announce = eventsFor(persistentVolumeClaims, claim);

@@ -23,7 +23,7 @@ import { enqueuer, type Storage } from "./context.ts";
 export function attachDetachController({ informers, client }: Storage): Controller {
   const { persistentVolumes: volumes, persistentVolumeClaims: claims, volumeAttachments: attachments } = informers;
   const { nodes, pods, csiDrivers } = informers;
-  /** By key and node. A new leader begins the wait anew. */
+  /** The time since each volume has been unwanted, by key and node. A new leader begins the wait anew. */
   const unwantedSince = new Map<string, Map<string, number>>();
   const ofClaim = (key: string) => volumes.byIndex(index.claimed, key).flatMap(uniqueNamesOf);
   const ofPod = (pod: Readonly<Pod>) => claimKeysOf(pod).flatMap(ofClaim);

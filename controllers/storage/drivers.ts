@@ -36,7 +36,7 @@ export class Drivers {
   async open(name: string): Promise<Driver> {
     const known = this.#opened.get(name);
     if (known !== undefined) return await known.driver;
-    // What listens there next may be another version, or another program.
+    // The next listener at that socket may be another version, or another program.
     const forget = () => void (this.#opened.get(name)?.connection === connection && this.#forget(name));
     const socket = socketOf(this.#objects.get(name)) ?? "";
     const connection: CsiConnection | undefined = name === localProvisioner

@@ -18,7 +18,7 @@ export function localDriver(
   nodes: () => readonly Readonly<Node>[],
 ): CsiHandlers {
   const isHere = (machine: string) => machine === "" && localVolumes !== undefined;
-  /** Its data have left the cluster with it, so there is nothing to delete. */
+  /** A machine's data have left the cluster with it, so there is nothing to delete. */
   const isGone = (machine: string) => !isHere(machine) && hasLeft(machine, nodes());
 
   function volumesOn(machine: string): LocalVolumes {

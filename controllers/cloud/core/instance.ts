@@ -1,4 +1,4 @@
-/** What a cloud knows of a machine, and how that gets into its Node (KEP-2392). */
+/** This module copies a cloud's facts about a machine into its Node (KEP-2392). */
 import { uninitializedTaint } from "../../../api/cloud.ts";
 import type { Node, Taint } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
@@ -6,7 +6,7 @@ import { type Action, eventsFor } from "../../core/action.ts";
 
 /** A machine's metadata. */
 export interface Instance {
-  /** Of its Node. */
+  /** The name of the instance's Node. */
   readonly name: string;
   /** Begins with the cloud's name and `://`. */
   readonly providerId: string;

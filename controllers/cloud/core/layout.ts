@@ -15,7 +15,7 @@ export interface Fit {
   filterRunner(pod: Readonly<Pod>): (node: string) => readonly string[];
 }
 
-/** What every new machine of a pool comes with. */
+/** The labels and resources of every new machine of a pool. */
 export interface Template {
   readonly labels: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;

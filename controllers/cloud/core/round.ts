@@ -41,7 +41,7 @@ export interface Round {
   readonly actions: Action[];
   readonly evicted: Readonly<Pod>[];
   readonly removed: string[];
-  /** Of every machine, for people. */
+  /** A readable state for every machine. */
   readonly states: Record<string, string>;
   /** Nothing waits for time to pass. */
   isAtRest: boolean;
@@ -113,7 +113,7 @@ function seeOff(round: Round, member: Member, isSpare: boolean, timers: ScalingT
   else round.evicted.push(...guests.filter((pod) => isPodActive(pod) && pod.spec?.nodeName === name));
 }
 
-/** Of the nodes whose time is up all empty ones leave, or one that is not. */
+/** Among the nodes that have been unneeded for long enough, all empty ones leave, or else one that is not empty. */
 function markUnneeded(
   round: Round,
   members: readonly Member[],

@@ -1,4 +1,7 @@
-/** Which nodes a cluster can do without, by the rules and annotations of kubernetes/autoscaler's cluster-autoscaler/FAQ.md. */
+/**
+ * This module finds the nodes that a cluster can do without, by the rules and annotations of kubernetes/autoscaler's
+ * cluster-autoscaler/FAQ.md.
+ */
 import type { Node, Pod, PodDisruptionBudget } from "../../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
 import { controllerOf, isMirrorPod, isPodActive } from "../../../api/pods.ts";

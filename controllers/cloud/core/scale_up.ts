@@ -1,4 +1,4 @@
-/** Which machines Pending pods need: first fit, the largest pods first. */
+/** This module finds the machines that Pending pods need: first fit, the largest pods first. */
 import type { Pod } from "../../../api/gen/types.ts";
 import { controllerOf, isPodActive, podCondition } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";

@@ -13,7 +13,7 @@ export interface VolumeOnNode {
   readonly node: Readonly<Node> | undefined;
   readonly attachmentName: string;
   readonly attachment: Readonly<VolumeAttachment> | undefined;
-  /** Those that need the volume there. */
+  /** The pods that need the volume on that node. */
   readonly pods: readonly Readonly<Pod>[];
   /** For how long none has. */
   readonly unwantedMs: number;
@@ -92,7 +92,10 @@ function follow(view: AttachView, site: VolumeOnNode, { status }: Readonly<Volum
   return actions;
 }
 
-/** What a kubelet has mounted is taken from it only when it is known, or has long seemed, to be dead. */
+/**
+ * Returns how long to wait before a detach. A mounted volume is taken from a kubelet only if that is known, or has long
+ * seemed, to be dead.
+ */
 function waitBeforeDetach({ uniqueName }: AttachView, { node, unwantedMs }: VolumeOnNode): number {
   if (node?.status?.volumesInUse?.includes(uniqueName) !== true) return 0;
   if (node.spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service")) return 0;

@@ -1,4 +1,4 @@
-/** What the storage controllers read from objects, and small writes that they share. */
+/** This module has the accessors and small writes that the storage controllers share. */
 import type { CSIPersistentVolumeSource, PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { formatQuantity, quantityFromInteger } from "../../../api/quantity.ts";
@@ -19,7 +19,7 @@ export const finalizers = {
   content: "snapshot.storage.kubernetes.io/volumesnapshotcontent-bound-protection",
 } as const;
 
-/** Whose volume it is, and what it is called there. A local volume goes by its name, never by its path. */
+/** Returns a volume's driver and handle. A local volume goes by its name, never by its path. */
 export function driverVolume(volume: Readonly<PersistentVolume> | undefined): CSIPersistentVolumeSource | undefined {
   if (volume?.metadata?.annotations?.[bindingMarks.provisionedBy] !== localProvisioner) return volume?.spec?.csi;
   const { name = "", annotations } = volume.metadata;
@@ -33,7 +33,7 @@ export function areBound(
   return claim.status?.phase === "Bound" && volume !== undefined && volume.spec?.claimRef?.uid === claim.metadata?.uid;
 }
 
-/** Whom the binder has asked for the claim's volume; "" for nobody. */
+/** Returns the provisioner that the binder has asked for the claim's volume, or "". */
 export function provisionerOf(claim: Readonly<PersistentVolumeClaim>): string {
   return claim.metadata?.annotations?.[bindingMarks.provisioner[0]] ?? "";
 }
@@ -45,7 +45,7 @@ export interface DataSource {
   readonly key: string;
 }
 
-/** What a new volume is filled from. Nothing is ever read from another namespace. */
+/** Returns the source that a new volume is filled from. Nothing is ever read from another namespace. */
 export function dataSourceOf({ metadata, spec }: Readonly<PersistentVolumeClaim>): DataSource | undefined {
   const source = spec?.dataSourceRef ?? spec?.dataSource;
   if (source === undefined) return undefined;

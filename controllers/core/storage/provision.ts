@@ -22,7 +22,7 @@ export interface ProvisionView {
   readonly attributesClass: Readonly<VolumeAttributesClass> | undefined;
   /** A string says why the claim's data source cannot be used. */
   readonly origin: Origin | string | undefined;
-  /** By node; undefined: the driver's volumes are reached from everywhere. */
+  /** The topology of each node; undefined if the driver's volumes are reachable from everywhere. */
   readonly places: ReadonlyMap<string, Texts> | undefined;
   readonly can: (ability: "create" | "clone" | "snapshot" | "modify") => boolean;
 }

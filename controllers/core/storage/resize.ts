@@ -20,7 +20,7 @@ export interface CallFailure {
   readonly kind: "unknown" | "failed" | "infeasible";
 }
 
-/** What is to be written, or the size in bytes that the driver is to be asked for. */
+/** Returns the next writes, or else the size in bytes to request from the driver. */
 export function nextResize({ claim, volume, now }: BoundView): Action[] | number {
   const { capacity, allocatedResources, allocatedResourceStatuses, conditions = [] } = claim.status ?? {};
   const state = allocatedResourceStatuses?.["storage"] ?? "";
@@ -73,7 +73,7 @@ export function resizeFailed({ claim, volume, now }: BoundView, { kind, message 
   return [event, patchStatus(claims, claim, { conditions, allocatedResourceStatuses: { storage } })];
 }
 
-/** What is to be written, or the class whose parameters the driver is to be given. */
+/** Returns the next writes, or else the class whose parameters the driver is to be given. */
 export function nextModification(
   { claim, volume, now }: BoundView,
   wanted: Readonly<VolumeAttributesClass> | undefined,

@@ -2,7 +2,7 @@ import type { CSINode, Node, StorageClass, VolumeNodeAffinity } from "../../../a
 import { equalJson } from "../../../api/json_value.ts";
 import type { Texts } from "./parameters.ts";
 
-/** By node: its labels under the driver's topology keys. Nodes without the driver are left out. */
+/** Returns each node's labels under the driver's topology keys. Nodes without the driver are left out. */
 export function topologiesOf(
   driver: string,
   csiNodes: readonly Readonly<CSINode>[],
