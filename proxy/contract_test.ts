@@ -1,4 +1,4 @@
-/** What clients see of Services, whoever carries their connections. */
+/** These tests check Services as clients see them, in every proxy mode. */
 import assert from "node:assert/strict";
 import { endpointSlices, networkPolicies, nodes, pods, services } from "../api/resources.ts";
 import { inOwnNetwork } from "../containers/testing/own_network.ts";

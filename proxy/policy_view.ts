@@ -96,7 +96,7 @@ export class PolicyView {
   }
 }
 
-/** What policies can speak of: every proxy holds every pod. */
+/** Keeps only the fields that policies can refer to, since every proxy holds every pod. */
 function slimPod({ metadata, spec, status }: Pod): Pod & KubeObject {
   const withPorts = (containers: readonly Container[] = []) =>
     containers.flatMap(({ name, ports, restartPolicy = "" }) =>

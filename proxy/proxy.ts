@@ -49,12 +49,12 @@ export type ProxyDeps =
 
 /** The kernel that routes the packets of this machine's pods. */
 export interface Kernel {
-  /** Who carries connections to Services. */
+  /** The mechanism that carries connections to Services. */
   readonly mode: "nft" | "userspace";
   readonly ranges: PodRanges;
   readonly open: () => Promise<NetfilterSocket>;
   readonly readMachine: () => Promise<Machine>;
-  /** What does not work, for people; "": all does again. */
+  /** Reports a problem to the user; "" says that everything works again. */
   readonly report: (problem: string) => void;
 }
 

@@ -27,7 +27,7 @@ export class ServiceView {
   readonly #deps: ViewDeps;
   readonly #changed = new Set<string>();
   readonly #admitted = new Set<string>();
-  /** Those beyond the bound, until others are removed. */
+  /** The Services beyond the limit, which wait until others are removed. */
   readonly #waiting = new Set<string>();
   #watchesNodes = false;
 
@@ -73,7 +73,7 @@ export class ServiceView {
     return this.#nodes.get(node)?.metadata?.labels?.[zoneLabel] ?? "";
   }
 
-  /** What has changed since the last call. @param all and what has not */
+  /** Returns the changes since the last call. @param all and what has not */
   take({ all }: { readonly all: boolean }): ServiceChange[] {
     const keys = new Set(all ? this.#admitted : []);
     const waited = this.#waiting.size;

@@ -4,11 +4,14 @@ export interface LocalNode {
   readonly address: string;
   /** A /24, whose first two addresses are no pod's. */
   readonly podCidr: string;
-  /** Its hostNetwork pods are behind an address translation, and the kernel translates a connection only once. */
+  /**
+   * An isolated node's hostNetwork pods are behind an address translation, and the kernel translates a connection only
+   * once.
+   */
   readonly isIsolated?: boolean;
 }
 
-/** What changes as workers and machines come and go. */
+/** The local nodes and the other machines, which change as workers and machines come and go. */
 export interface Machine {
   readonly nodes: readonly LocalNode[];
   /** Addresses of the cluster's other machines, and of their nodes. */
@@ -17,13 +20,13 @@ export interface Machine {
   readonly linkedClusters?: readonly string[];
 }
 
-/** Of a cluster whose pods are connected by its own network. */
+/** The address ranges of a cluster that has its own pod network. */
 export interface PodRanges {
-  /** Of nodes, pods and load balancers, and usually of Services. */
+  /** The range of nodes, pods and load balancers, and usually of Services. */
   readonly clusterCidr: string;
   readonly serviceCidr: string;
   readonly balancerCidr: string;
-  /** What pods begin with other networks may be led to a relay on this machine. */
+  /** Whether pods' connections to other networks may be redirected to a relay on this machine. */
   readonly hasRelay: boolean;
 }
 

@@ -1,6 +1,6 @@
 import type { Endpoint, Route } from "./table.ts";
 
-/** Who was sent where, for services with affinity. Least recently used entries go first. */
+/** The endpoint that each client was sent to, for Services with affinity. The least recently used entries go first. */
 export interface AffinityMap {
   readonly entries: Map<string, { readonly key: string; readonly untilMs: number }>;
   readonly bound: number;

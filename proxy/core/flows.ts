@@ -2,7 +2,7 @@ import type { Endpoint } from "./table.ts";
 
 /** One client's datagrams to one service port, and where they go. */
 export interface Flow {
-  /** Of the binding and the client together. */
+  /** The key identifies the binding and the client together. */
   readonly key: string;
   /** The binding's, `ip:port`. */
   readonly binding: string;

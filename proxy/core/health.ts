@@ -1,7 +1,7 @@
 import type { EndpointSlice, Service } from "../../api/gen/types.ts";
 import { isPort } from "./addresses.ts";
 
-/** What a load balancer is told at a Service's `healthCheckNodePort`. */
+/** The response that a load balancer gets at a Service's `healthCheckNodePort`. */
 export interface HealthCheck {
   readonly port: number;
   readonly service: { readonly namespace: string; readonly name: string };

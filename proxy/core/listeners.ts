@@ -8,7 +8,7 @@ export interface Binding {
   readonly port: number;
   /** Into the route table. */
   readonly route: string;
-  /** Whose address it is: the Service's own, the node's, or the machine's, where every node of it is. */
+  /** The owner of the address: the Service, one node, or the machine with all its nodes. */
   readonly at: "service" | "node" | "machine";
   /** The name of that node. */
   readonly node?: string;
@@ -69,7 +69,7 @@ export function portsFor({ ip, port }: Binding, { listenPort }: NodeNetwork): nu
   return port < 1024 ? [port, port + lowPortOffset] : [port];
 }
 
-/** Those of `endpoints` that NetworkPolicies let this client reach. */
+/** Returns the `endpoints` that NetworkPolicies let this client reach. */
 export function permitted(
   endpoints: readonly Endpoint[],
   { route: { protocol }, binding, clientIP }: { route: Route; binding: Binding; clientIP: string },
@@ -81,7 +81,7 @@ export function permitted(
 }
 
 /**
- * Who may serve a client that came by `binding`.
+ * Returns the endpoints that may serve a client that came by `binding`.
  * @param clientNode null: the client is no pod, and every node of this machine is as near to it
  */
 export function endpointsFor(route: Route, { at, node = "" }: Binding, clientNode: string | null): readonly Endpoint[] {

@@ -9,7 +9,7 @@ export type Permits = (connection: Connection) => boolean;
 export function permitsBy(policies: Policies, machine: Machine, ranges: PodRanges): Permits {
   const nodes = new Set(machine.nodes.map((node) => node.address));
   const others = new Set(machine.others);
-  // Who dials an address of the machine from the machine is given that address.
+  // A connection from the machine to one of its own addresses has that address as its source.
   const isOwn = inRanges(["127.0.0.0/8", ranges.serviceCidr, ranges.balancerCidr]);
   const podSpans = machine.nodes.map(podSpanOf);
   const isIn = (group: number, address: string) => policies.groups[group]?.has(address) === true;

@@ -96,7 +96,7 @@ function portsOf({ port, endPort, protocol: given }: NetworkPolicyPort, index: P
 class PodIndex {
   readonly groups: Set<string>[] = [];
   readonly namedPorts: Map<string, number[]>[] = [];
-  /** By address. */
+  /** The pods by their address. */
   readonly pods = new Map<string, Readonly<Pod>>();
   readonly #namespaces: PolicyObjects["namespaces"];
   /** Addresses by `namespace`, and by `namespace label=value`. */

@@ -24,9 +24,12 @@ export interface Route {
   readonly nodePort: number;
   /** Sorted by ip, then port. Ready ones; when none is ready, those that serve while they terminate. */
   readonly endpoints: readonly Endpoint[];
-  /** Who serves the pods of which node, by `internalTrafficPolicy` or hints; null: all. Any proxy may get any node's clients. */
+  /**
+   * The endpoints that serve each node's pods, under `internalTrafficPolicy` or hints; null means all. Any proxy may
+   * get any node's clients.
+   */
   readonly internalByNode: ByNode | null;
-  /** Who serves the node port of which node, by `externalTrafficPolicy` or hints; null: all. */
+  /** The endpoints that serve each node's node port, under `externalTrafficPolicy` or hints; null means all. */
   readonly externalByNode: ByNode | null;
   /** 0: no affinity. */
   readonly affinityMs: number;
@@ -35,7 +38,7 @@ export interface Route {
 /** Has every node of {@linkcode RouteContext.zones}. */
 type ByNode = ReadonlyMap<string, readonly Endpoint[]>;
 
-/** What routes are made for. */
+/** The facts about nodes that routes depend on. */
 export interface RouteContext {
   /** The nodes of this machine, each with its zone or "". */
   readonly zones: ReadonlyMap<string, string>;

@@ -15,7 +15,7 @@ export interface Target {
 
 export interface Shares {
   readonly targets: readonly Target[];
-  /** What proxies still listen for. */
+  /** The routes that the userspace proxies still listen for. */
   readonly carried: readonly Route[];
 }
 
@@ -55,7 +55,7 @@ export function sharing(
   };
 }
 
-/** Which Service has which address. One that several claim is the first one's by name, whoever came first. */
+/** Assigns addresses to Services. An address that several claim goes to the first by name, whichever came first. */
 export class Claims {
   readonly #byService = new Map<string, readonly string[]>();
   readonly #byAddress = new Map<string, { readonly service: string; readonly target: Target }[]>();

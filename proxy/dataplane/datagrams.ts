@@ -39,7 +39,7 @@ interface ClientFlow extends Flow {
   readonly client: DatagramAddress;
   /** Null while it is being bound. */
   socket: DatagramSocket | null;
-  /** What came before the socket was there. */
+  /** The datagrams that arrived before the socket was open. */
   readonly early: Uint8Array[];
   dropped: boolean;
   readonly openedAt: number;

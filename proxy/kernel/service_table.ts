@@ -9,7 +9,9 @@ import type { LocalNode, PodRanges } from "../types.ts";
 
 const { receiver, sender, value } = nft;
 
-/** Whose connections a map is asked for: everybody's; or pods' by their node, and those of whoever is no pod of this machine. */
+/**
+ * The clients that a map is looked up for: everybody; pods, by their node; or clients that are no pod of this machine.
+ */
 type Clients = "all" | "pods" | "others";
 
 /**
@@ -24,7 +26,7 @@ export class ServiceTable {
   readonly #ranges: PodRanges;
   readonly #nodes: readonly LocalNode[];
   readonly #name: string;
-  /** By the address of their target. */
+  /** The elements that were written, by the address of their target. */
   readonly #written = new Map<string, readonly nft.Element[]>();
   readonly #maps = new Map<string, MapUse>();
   #layout = nft.emptyLayout;

@@ -13,7 +13,7 @@ import { ServiceTable } from "./service_table.ts";
 export type WriterDeps = Pick<Platform, "clock" | "timers" | "log" | "metrics"> & {
   /** Closed with the writer. An error: why there is none. */
   readonly socket: NetfilterSocket | Error;
-  /** What does not work, for people; "": all does again. */
+  /** Reports a problem to the user; "" says that everything works again. */
   readonly report: (problem: string) => void;
 };
 
@@ -50,7 +50,7 @@ export class KernelWriter {
     for (const address of this.#claims.set(service, targets)) this.#changed.add(address);
   }
 
-  /** What has not changed is the same object as before. */
+  /** Writes the tables. An argument that has not changed must be the same object as before. */
   write(machine: Machine, policies: Policies | null): void {
     if (machine !== this.#wanted?.machine) this.#services.table = this.#policies.table = null;
     const hasNewPolicies = policies !== this.#wanted?.policies;
@@ -125,7 +125,7 @@ export class KernelWriter {
 }
 
 interface Kept<Table> {
-  /** What it means when the table cannot be written. */
+  /** Describes the consequence of failing to write the table. */
   readonly lack: string;
   /** Null: to be written anew. */
   table: Table | null;

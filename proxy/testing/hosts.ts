@@ -18,7 +18,7 @@ export interface Answer {
 export class Host {
   readonly ip: string;
   readonly node: string;
-  /** Of a process in its network; null: this one's. */
+  /** A process in the host's network namespace; null for this process's own. */
   readonly pid: number | null;
   readonly #servers: { close(): void }[] = [];
   #libc: Deno.DynamicLibrary<typeof symbols> | null = null;

@@ -22,7 +22,7 @@ export class World {
   readonly plane: Plane;
   readonly ranges: PodRanges;
   readonly nodes: readonly LocalNode[];
-  /** What proxies have reported. */
+  /** The problems that proxies have reported. */
   readonly problems: string[] = [];
   readonly #slice: number;
   readonly #directory = Deno.makeTempDirSync({ prefix: "proxy-" });
