@@ -110,7 +110,7 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
   };
 }
 
-/** What fits into one batch, oldest first. */
+/** Takes the requests that fit into one batch, oldest first. */
 function takeBatch(waiting: Waiting[]): Waiting[] {
   let bytes = 0;
   let count = 0;

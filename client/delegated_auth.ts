@@ -4,7 +4,7 @@ import type { Clock, Log, PeerIdentity } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { RestClient } from "./types.ts";
 
-/** What is asked for, as a SubjectAccessReview names it. */
+/** The attributes of a request, as a SubjectAccessReview names them. */
 export type AccessAttributes = Pick<
   NonNullable<SubjectAccessReview["spec"]>,
   "nonResourceAttributes" | "resourceAttributes"
@@ -65,7 +65,7 @@ export function createDelegatedAuth(
     const key = JSON.stringify([user, attributes]);
     const known = decisions.get(key);
     if (known !== undefined) return known;
-    // What is empty is left out, as Go's types do.
+    // Empty fields are left out, as Go's types do.
     const { groups, ...who } = user;
     const spec = { ...who, ...(groups.length > 0 ? { groups: [...groups] } : {}), ...attributes };
     const review = await client.create<SubjectAccessReview>(subjectAccessReviews, { spec });

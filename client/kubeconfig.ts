@@ -1,4 +1,4 @@
-/** What a context of a kubeconfig is made of; certificates and key as PEM text. */
+/** A context of a kubeconfig with its cluster and user. Certificates and the key are PEM text. */
 export interface KubeContext {
   readonly name: string;
   /** `https://host:port` */

@@ -201,7 +201,7 @@ class Election implements LeaderElection {
     const { client, clock, log } = this.#deps;
     const { namespace, name, identity } = this.#config;
     try {
-      // What the watch or the last write told is used first; a conflict says when it was stale.
+      // The Lease from the watch or the last write is tried first; a conflict shows that it was stale.
       const known = this.#observed ?? await this.#read();
       if (this.#heldByOtherForMs() > 0) return false;
       if (known === null) {

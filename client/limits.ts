@@ -67,7 +67,7 @@ export const maxEventMessageBytes = 1_024;
 export const maxBatchesUnderWay = 2;
 /** A larger body is sent by itself, bytes. */
 export const maxBatchedBodyBytes = 64 * 1024;
-/** What one request's head adds to a batch beside its path, bytes. */
+/** The bytes that one request's head adds to a batch beside its path. */
 export const batchHeadBytes = 256;
 /** Writes that wait for a batch; more are sent by themselves. */
 export const maxBatchQueue = 4_096;

@@ -39,7 +39,7 @@ export { type ClosableTransport, createTransport, type TransportDeps, type Trans
 export { createWorkQueueMetrics, type WorkQueueMetrics } from "./workqueue_metrics.ts";
 export { createWorkQueue, runWorkers, type WorkQueue, type WorkQueueOptions } from "./workqueue.ts";
 
-/** Its parser of YAML is loaded when first used: components read none. */
+/** Reads a kubeconfig. The YAML parser is loaded at the first call, since components read none. */
 export async function loadKubeconfig(text: string, context?: string): Promise<ReturnType<typeof readKubeconfig>> {
   return (await import("./read_kubeconfig.ts")).readKubeconfig(text, context);
 }

@@ -2,7 +2,7 @@ import type { Counter, Histogram, Metrics } from "../platform/mod.ts";
 
 /** Upstream's bounds, in seconds. */
 const buckets = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60];
-/** What upstream calls the code of a request that got no answer. */
+/** Upstream uses this label as the code of a request that got no response. */
 const noAnswer = "<error>";
 
 /** Counts the requests to one apiserver. */

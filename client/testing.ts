@@ -25,7 +25,7 @@ interface Recorded {
 
 export interface FakeApi {
   readonly client: RestClient;
-  /** What is stored, in order of creation. */
+  /** Returns the stored objects, in order of creation. */
   objects<T extends KubeObject>(info: ResourceInfo): T[];
   /** Breaks all watches, as the death of an apiserver does. */
   disconnect(): void;

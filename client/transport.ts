@@ -68,7 +68,7 @@ interface Endpoint {
   readonly watches: WatchClient[];
   /** Aborts everything under way at this endpoint. */
   readonly underWay: Set<AbortController>;
-  /** Those of them that are watches. */
+  /** The endpoint's open requests that are watches. */
   readonly streams: Set<AbortController>;
   openWatches: number;
   deadUntil: number;

@@ -68,7 +68,7 @@ class Rest {
     this.#parts.push(part);
   }
 
-  /** What was kept, then `end`; nothing is kept afterwards. */
+  /** Returns the buffered bytes followed by `end`, and empties the buffer. */
   take(end: Uint8Array): Uint8Array {
     if (this.#length === 0) return end;
     const whole = concatBytes([...this.#parts, end]);

@@ -4,7 +4,7 @@ import { exponentialBuckets } from "../platform/metrics.ts";
 /** Upstream's bounds: a microsecond to a quarter of an hour. */
 const buckets = exponentialBuckets(1e-6, 10, 10);
 
-/** What is read off a queue when somebody asks. */
+/** The state of a queue, which is read when metrics are requested. */
 export interface QueueState {
   readonly length: number;
   /** When the work under way was taken; milliseconds, monotonic. */

@@ -7,7 +7,7 @@ import type { HttpOverrides } from "../../platform/mod.ts";
 
 export class KubeconfigError extends Error {
   override readonly name = "KubeconfigError";
-  /** What to do about it. */
+  /** Advice on how to fix the problem. */
   readonly hint: string | undefined;
 
   constructor(message: string, hint?: string) {
