@@ -7,7 +7,7 @@ import { describeMachine, type Machine } from "./machine.ts";
 export interface EnvtestResult {
   readonly benchmark: "envtest";
   readonly machine: Machine;
-  /** By subject, then by figure: a value for each round. */
+  /** A value for each round, by subject and then by figure. */
   readonly figures: Record<string, Record<string, number[]>>;
 }
 

@@ -20,7 +20,7 @@ export interface LiveCluster extends AsyncDisposable {
   readonly platform: Platform;
   /** Through the balancer, as an administrator. */
   readonly client: RestClient;
-  /** Whichever apiserver answers, without the balancer: as the components' own clients. */
+  /** A client of any apiserver that answers, without the balancer, like the components' own clients. */
   readonly direct: RestClient;
   /** The administrator's. */
   readonly tls: Required<TlsIdentity>;
@@ -53,7 +53,7 @@ export interface LiveClusterOptions {
 export interface WorkerOptions {
   readonly count: number;
   readonly runtime: "container" | "cri";
-  /** Of the cri runtime. */
+  /** The socket of the cri runtime. */
   readonly criSocket?: string;
 }
 

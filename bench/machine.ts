@@ -1,6 +1,6 @@
 import { procStatField } from "../base/proc_stat.ts";
 
-/** What a figure means nothing without. */
+/** The description of the machine, without which a figure means nothing. */
 export interface Machine {
   readonly cpu: string;
   readonly cores: number;
@@ -8,7 +8,7 @@ export interface Machine {
   readonly os: string;
   readonly deno: string;
   readonly v8: string;
-  /** Of this repository; with `-dirty` when files differ from it. */
+  /** This repository's commit, with `-dirty` if files differ from it. */
   readonly commit: string;
   /** 1, 5 and 15 minutes, before the run: what else the machine was doing. */
   readonly loadAverage: readonly number[];

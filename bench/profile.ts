@@ -89,7 +89,10 @@ function nameOf({ callFrame }: ProfileNode): string {
   return `${functionName === "" ? "(anonymous)" : functionName} ${file}${url === "" ? "" : `:${lineNumber + 1}`}`;
 }
 
-/** Of all processes together, by samples: the time between two grows while a process waits for a core. */
+/**
+ * Prints the stages of all processes together. It counts samples, since the time between two grows while a process
+ * waits for a core.
+ */
 function printStages(directory: string): void {
   const counts = new Map<string, number>();
   for (const { name } of Deno.readDirSync(directory)) {

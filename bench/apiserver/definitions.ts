@@ -13,7 +13,7 @@ const applyType = "application/apply-patch+yaml";
 export interface DefinitionFigures {
   /** JSON of a definition as a client sends it. */
   readonly text: number;
-  /** What an apiserver holds for a definition that nobody has used yet. */
+  /** The memory that an apiserver holds for a CRD that nobody has used yet. */
   readonly defined: number;
   /** The same when an object of each was just written, and all schemas were read. */
   readonly used: number;
@@ -58,7 +58,7 @@ export async function definitionBytes(count: number, seed: number): Promise<Defi
   };
 }
 
-/** What is free when a server stops on which `work` was done. */
+/** Measures the memory that is freed when a server stops on which `work` was done. */
 async function heldBytes(work: (server: TestServer) => Promise<void>): Promise<number> {
   const time = new VirtualTime();
   const store = createLocalStore({ clock: time, timers: time, random: testRandom(1) });

@@ -9,8 +9,9 @@ import type { KubeObject } from "../../api/meta.ts";
 import type { LeaseId, Revision } from "../../store/types.ts";
 
 /**
- * What the watch cache holds for `count` pods, their own bytes among it: heap and buffers after a full collection, over
- * the bytes as served. In this process, for a live apiserver's resident size says more about its garbage than about it.
+ * Measures the watch cache's memory for `count` pods, including their own bytes: heap and buffers after a full
+ * collection, divided by the bytes as served. It runs in this process, because a live apiserver's resident size says
+ * more about its garbage than about its data.
  */
 export async function cachedObjectOverhead(
   count: number,
@@ -46,7 +47,7 @@ function pod(name: string): KubeObject {
 /** Heap and buffers in use, garbage left out. */
 export async function usedBytes(): Promise<number> {
   const collect = garbageCollector();
-  // What is let go of in two turns' time goes too.
+  // Two rounds also collect the objects that are released a turn later.
   for (let i = 0; i < 2; i++) {
     await new Promise((resolve) => setTimeout(resolve, 0));
     collect();

@@ -3,7 +3,7 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Transport } from "../../client/mod.ts";
 import { inParallel } from "../workers.ts";
 
-/** What the steps are driven against: live apiservers, or one in this process in a test. */
+/** The target of the steps: live apiservers, or one in this process in a test. */
 export interface ApiTarget {
   /** One an apiserver. */
   readonly transports: readonly Transport[];
@@ -25,7 +25,7 @@ export interface StepResult {
 
 const headers = { "content-type": "application/json", accept: "application/json", "user-agent": "sauropod-bench" };
 const namespaceOf = (target: ApiTarget) => target.namespace ?? "default";
-/** Of the annotation that brings each object to about 2,000 bytes as it is served. */
+/** This annotation value brings each object to about 2,000 bytes as it is served. */
 const podPadding = "x".repeat(300);
 const configMapPadding = "x".repeat(1_750);
 

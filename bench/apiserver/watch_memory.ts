@@ -9,8 +9,8 @@ import { usedBytes } from "./memory.ts";
 const streamsPerConnection = 200;
 
 /**
- * What an open watch on which nothing happens holds: heap and buffers after a full collection, from the HTTP/2 stream to
- * the watch cache. The client's end, without TLS, is in this process too and counts.
+ * Measures the memory of an idle watch: heap and buffers after a full collection, from the HTTP/2 stream to the watch
+ * cache. The client's end, without TLS, is in this process too and counts.
  */
 export async function idleWatchBytes(count: number): Promise<number> {
   await using server = await start();

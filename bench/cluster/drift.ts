@@ -15,7 +15,9 @@ export interface Stretch extends Mishaps {
 const memoryGrowthMax = 1.25;
 const latencyGrowthMax = 1.5;
 
-/** What went wrong in a long run. In its first third histories fill; the last third is held against the second. */
+/**
+ * Lists the violations of a long run. Histories fill in its first third, so the last third is compared with the second.
+ */
 export function violationsOf(stretches: readonly Stretch[]): string[] {
   const last = stretches.at(-1);
   if (last === undefined) return ["nothing was measured"];

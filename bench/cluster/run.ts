@@ -23,7 +23,7 @@ export interface ClusterResult {
   readonly input: ClusterOptions;
   readonly machine: Machine;
   readonly subjects: readonly string[];
-  /** By row: for each subject, the values of its runs. */
+  /** The values of each subject's runs, by row. */
   readonly figures: Readonly<Record<string, number[][]>>;
 }
 

@@ -11,7 +11,7 @@ import { Arrivals } from "./arrivals.ts";
 import { smallPod } from "./objects.ts";
 import type { Running, Subject } from "./subject.ts";
 
-/** By the words of their rows. NaN: it cannot be had of this subject. */
+/** The figures by the names of their rows. NaN means that the subject has no such figure. */
 export type Figures = Readonly<Record<string, number>>;
 
 interface Step {

@@ -6,9 +6,9 @@ import type { LiveCluster } from "../live_cluster.ts";
 
 /** Counts that stand still in a cluster to which nothing happens. */
 export interface Mishaps {
-  /** Of the store. */
+  /** The store's Raft term. */
   readonly term: number;
-  /** Of the schedulers' and the controller managers' lead. */
+  /** The number of leader changes among the schedulers and the controller managers. */
   readonly handovers: number;
   readonly restarts: number;
 }

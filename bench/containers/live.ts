@@ -35,7 +35,7 @@ const warmUpPods = 6;
 /** Statuses and events are still written when the last pod runs. */
 const settleMs = 3_000;
 const idleMs = 20_000;
-/** What is ours beside a pod's own programs; with containerd its shims and what holds its pods. */
+/** The runtime's own processes beside a pod's programs. With containerd these are its shims and pause containers. */
 const ownPrograms = { container: /\/boot$|sauropod-shim|[:/]pause\b/, cri: /\/containerd-shim[^/]*$/ } as const;
 
 export async function benchLive(runtime: WorkerOptions["runtime"], options: LiveOptions): Promise<LiveResult> {
@@ -69,7 +69,7 @@ async function measure(cluster: LiveCluster, options: Measured): Promise<LiveRes
   const kubelets = [...components].filter(([name]) => name.startsWith("kubelet")).map(([, pid]) => pid);
   const sum = (pids: Iterable<number>) => [...pids].reduce((bytes, pid) => bytes + privateBytes(pid), 0);
   const clusterBytes = sum(components.values());
-  // What containerd starts is nobody's child.
+  // The processes that containerd starts are not children of any component.
   const cpu = () => cpuByKind(components, runtime === "cri" ? pidsOf(/\/containerd[^/]*$/) : []);
 
   const load = await openPodLoad(cluster, testImage);

@@ -1,6 +1,9 @@
 import { procStatField } from "../../base/proc_stat.ts";
 
-/** What processes cost that come and go: all that a cluster's components started, and what those started. */
+/**
+ * This module measures the cost of short-lived processes: all that a cluster's components started, and their
+ * descendants.
+ */
 
 const clockTicksPerSecond = 100;
 

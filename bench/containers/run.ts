@@ -29,7 +29,7 @@ export interface ContainersResult {
 
 const unpackPairs = 2;
 
-/** What containers cost, from a single one to a cluster's. METHOD.md says what each figure means. */
+/** Measures the cost of containers, from a single one to a cluster's. METHOD.md says what each figure means. */
 export async function benchContainers(options: ContainersOptions): Promise<ContainersResult> {
   const { log, profile: _, ...input } = options;
   const { steps } = options;

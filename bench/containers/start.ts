@@ -12,7 +12,7 @@ export interface ContainerStartResult {
   readonly runMs: Summary;
   /** The same by runc, in turn with ours; null where it is not installed. */
   readonly runcRunMs: Summary | null;
-  /** Of a command in a running container, to its exit code. */
+  /** The time from starting a command in a running container to its exit code. */
   readonly execMs: Summary;
   /** Memory of a container's shim alone, and of a sandbox. */
   readonly shimBytes: number;

@@ -5,7 +5,7 @@ import { prng } from "../../base/prng.ts";
 import { createProcesses } from "../../platform/deno/processes.ts";
 import { procStatField } from "../../base/proc_stat.ts";
 
-/** Of one layer, CPU seconds of all processes that took part, in each run. */
+/** The CPU seconds of all processes that unpack one layer, for each run. */
 export interface UnpackCosts {
   readonly ours: readonly number[];
   readonly tar: readonly number[];

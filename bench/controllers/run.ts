@@ -10,7 +10,7 @@ import { clear, type Ground, steps } from "./steps.ts";
 export interface ControllersOptions {
   readonly only: readonly (keyof typeof steps)[] | undefined;
   readonly runs: number;
-  /** Of the nodes and of each step's count. */
+  /** Scales the number of nodes and each step's count, in percent. */
   readonly percent: number;
   readonly controlPlanes: number;
   readonly profile: string | undefined;
@@ -23,7 +23,10 @@ export interface Figure {
   readonly unit: string;
   /** One a run, in their order. */
   readonly values: number[];
-  /** Of all the cluster's processes, preparation included: what other load on the machine changes least. */
+  /**
+   * The CPU time of all the cluster's processes, including preparation. Other load on the machine changes this figure
+   * least.
+   */
   readonly cpuSeconds: number[];
 }
 

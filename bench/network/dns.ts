@@ -29,7 +29,7 @@ export async function benchDns(
   for (const name of names) {
     await client.create(services, { metadata: { name, namespace: "default" }, spec: { ports: [{ port: 80 }] } });
   }
-  // What a pod's resolver asks for `web.default`: both families, first with the wrong entry of its search path.
+  // For `web.default`, a pod's resolver asks for both address families, first with the wrong entry of its search path.
   const asked = names.flatMap((name) => [`${name}.default.default`, `${name}.default`]);
   const questions = await file(
     "questions",

@@ -14,7 +14,7 @@ import { measureWakeUp, type WakeUpCost } from "./wake_up.ts";
 
 type Step = typeof accountSteps[number];
 
-/** What one write and one pod cost each process under a steady load: METHOD.md. */
+/** The options for measuring each process's cost of one write and one pod under a steady load (METHOD.md). */
 export interface AccountOptions {
   readonly only: readonly Step[];
   readonly rate: number;

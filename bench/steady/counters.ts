@@ -31,7 +31,7 @@ interface Sample {
   readonly switches: ReadonlyMap<number, number>;
 }
 
-/** What each process does while `work` runs, divided by `units`. */
+/** Counts each process's activity while `work` runs, divided by `units`. */
 export async function countDuring(
   pids: ReadonlyMap<string, number>,
   units: number,

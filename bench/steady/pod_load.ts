@@ -6,7 +6,7 @@ import type { LiveCluster } from "../live_cluster.ts";
 import { inParallel } from "../workers.ts";
 import { defaultNode, podOf } from "../workloads/workload.ts";
 
-/** What the load generator needs of a cluster, ours or Kubernetes. */
+/** The parts of a cluster, ours or Kubernetes, that the load generator needs. */
 export type Target = Pick<LiveCluster, "transports" | "direct" | "platform">;
 
 export interface Load {
@@ -16,7 +16,7 @@ export interface Load {
   readonly concurrency: number;
 }
 
-/** What fits on one of scheduler_perf's default nodes at 100m CPU a pod. */
+/** This many pods of 100m CPU fit on one of scheduler_perf's default nodes. */
 export const podsPerNode = 40;
 const timeoutMs = 300_000;
 

@@ -31,7 +31,7 @@ export interface CompareResult {
   readonly skipped: string | null;
 }
 
-/** What tuning changes: etcd's steady state is the same with either flags. */
+/** Tuning changes these steps; etcd's steady state is the same with either flags. */
 const tunedSteps: ReadonlySet<StoreStep> = new Set(["start", "kill", "stop", "memory"]);
 
 export async function compareStores(options: CompareOptions): Promise<CompareResult> {

@@ -9,7 +9,7 @@ import type { StoreStep } from "../step_names.ts";
 import { type Client, type Running } from "./target.ts";
 
 export interface StepOptions {
-  /** Of each steady step, warm-up of a quarter of it not counted. */
+  /** The duration of each steady step, without a warm-up of a quarter of it. */
   readonly seconds: number;
   /** SIGKILLs, and SIGSTOPs, in each of the runs. */
   readonly kills: number;
@@ -17,7 +17,7 @@ export interface StepOptions {
   readonly seed: number;
 }
 
-/** What one step of one run measured: raw samples, and figures that are not samples. */
+/** The result of one step in one run: raw samples, and figures that are not samples. */
 export interface StepResult {
   readonly samplesMs: readonly number[];
   readonly figures: Readonly<Record<string, number>>;

@@ -6,7 +6,7 @@ interface Row {
   readonly what: string;
   readonly step: StoreStep;
   readonly unit: string;
-  /** Of all samples of one run, or of all runs together. */
+  /** Computes the row's value from the samples of one run, or of all runs together. */
   readonly of: (runs: readonly Run[]) => number | null;
   readonly goal: string;
   /** More is better. */

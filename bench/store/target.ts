@@ -1,4 +1,4 @@
-/** What the store benchmark needs of a store of three member processes, whoever wrote it. */
+/** A store of three member processes, ours or a peer's, as the store benchmark needs it. */
 export interface Target {
   readonly name: string;
   /** Said in the report: version, flags, transport, what its client costs. */
@@ -11,7 +11,7 @@ export interface Running {
   readonly pids: readonly number[];
   /** A client that goes to member `first` with everything that any member may answer. */
   open(first: number): Promise<Client>;
-  /** Which member leads; waits until one does. */
+  /** Returns the leading member, and waits until there is one. */
   leader(): Promise<number>;
   /** The term now: what it rose by was elected in between. Absent where nobody asks. */
   term?(): Promise<number>;

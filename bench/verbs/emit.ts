@@ -4,7 +4,7 @@ import { print, progress } from "../../cli/output.ts";
 import type { Flags } from "../../cluster/flag_types.ts";
 import type { Latency, Summary } from "../histograms.ts";
 
-/** What every benchmark takes and does with its result. */
+/** Every benchmark has these flags for its result. */
 
 export const outputFlags = {
   output: outputFlag,

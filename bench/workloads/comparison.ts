@@ -8,7 +8,7 @@ import { type Curve, htmlTable, page, plot } from "../report.ts";
 /** One workload on one scheduler, once. */
 export interface Measured {
   readonly name: string;
-  /** Who scheduled. */
+  /** The name of the scheduler that was measured. */
   readonly subject: string;
   readonly podsPerSecond: number;
   readonly createToBoundMs: { readonly p50: number; readonly p99: number };

@@ -8,7 +8,7 @@ import { CliError, exitCode } from "../../cluster/errors.ts";
 import { readUserFile } from "../../cluster/user_file.ts";
 import { defaultNode, type Operation, podOf, type Workload } from "./workload.ts";
 
-/** What would make it another workload if it were passed over. */
+/** These fields are not supported, and ignoring one would measure another workload. */
 const notDone = [
   "schedulerConfigPath",
   "steadyState",

@@ -208,7 +208,7 @@ export class Run {
     this.#collecting = null;
   }
 
-  /** Its failure is the run's. */
+  /** Lets work continue in the background. If it fails, the run fails. */
   #goOnBeside(work: Promise<void>): void {
     this.#beside.push(work.catch((error) => this.#ended.abort(error)));
   }

@@ -2,7 +2,7 @@ import type { Node, Pod } from "../../api/gen/types.ts";
 import type { Labels } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 
-/** What is done to a cluster, step by step: scheduler_perf's operations, with their parameters and templates filled in. */
+/** A sequence of scheduler_perf's operations on a cluster, with their parameters and templates filled in. */
 export interface Workload {
   readonly name: string;
   /** Pods a second below which Kubernetes's own CI fails, on its machines. */
