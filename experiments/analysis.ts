@@ -40,7 +40,7 @@ export interface RunTimeline {
 }
 
 export interface Recording {
-  /** What was broken. */
+  /** The system that the faults were injected into. */
   readonly subject: string;
   readonly scenario: Scenario;
   readonly seed: number;
@@ -106,7 +106,10 @@ export function percentiles(valuesMs: readonly (number | null)[]): Percentiles {
   return { count, p50: at(50), p90: at(90), p99: at(99), max: at(100) };
 }
 
-/** What the checker is given: what was never carried out is no part of it, and a read without an answer constrains nothing. */
+/**
+ * Returns the history for the checker. It leaves out operations that were never sent, and reads without a response,
+ * which constrain nothing.
+ */
 export function checkedHistory(operations: readonly LoadRecord[]): RegisterOperation[] {
   return operations.filter((each) => !each.untried).map((each) => each.operation)
     .filter((each) => !(each.action.kind === "get" && each.outcome.kind === "unknown"));

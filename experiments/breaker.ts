@@ -107,7 +107,7 @@ export class Breaker {
     this.#faulty = false;
   }
 
-  /** Whatever this run broke and has not healed. Never rejects: the cluster may be gone. */
+  /** Heals every fault of this run that is still in effect. Never rejects, since the cluster may be gone. */
   async healAll(): Promise<void> {
     for (const name of [...this.#paused.keys()]) this.resume(name);
     await this.healFaults().catch(() => {});
@@ -130,7 +130,7 @@ export class Breaker {
     return found;
   }
 
-  /** Whom the fault hits next; waits until there is someone. */
+  /** Chooses the next target of the fault, and waits until there is one. */
   async choose(
     scenario: Scenario,
     election: Election | null,

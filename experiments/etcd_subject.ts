@@ -134,7 +134,7 @@ export async function etcdSubject(title: string, timers: EtcdTimers, platform: P
   };
 }
 
-/** What a member says of itself; null: it said nothing. */
+/** Parses a member's status; null stands for no response. */
 function statusOf(answer: Readonly<Record<string, unknown>> | null): { leads: boolean; knowsLeader: boolean } {
   const leader = answer?.leader;
   const self = (answer?.header as { member_id?: string } | undefined)?.member_id;

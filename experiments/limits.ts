@@ -18,7 +18,7 @@ export const settleMs = 1_500;
 export const duringMs = 1_000;
 /** A read of one member alone may take this long: while that member is gone it says nothing. */
 export const pinnedTimeoutMs = 1_000;
-/** Of each member's log: what one fault's notes are looked for in. */
+/** This much of each member's log is searched for the notes about one fault. */
 export const notesBytesMax = 256 * 1024;
 /** How long a paused component stays paused, and a partition a partition. */
 export const pauseMs = 2_000;

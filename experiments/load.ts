@@ -13,7 +13,7 @@ export interface LoadRecord {
   readonly dueAt: number;
   /** The version that an acknowledged write made; null where the answer names none. */
   readonly resourceVersion: string | null;
-  /** What went wrong, for the table of errors; null: an answer that says yes or no. */
+  /** The error for the table of errors; null if the response was a definite yes or no. */
   readonly error: string | null;
   /** It was never carried out: no part of the history. */
   readonly untried: boolean;
@@ -34,10 +34,10 @@ export interface LoadConfig {
   /** No reads. */
   readonly writesOnly?: boolean;
   readonly seed: number;
-  /** Which key the next operation is about. @param draw an integer below its argument */
+  /** Chooses the key of the next operation. @param draw an integer below its argument */
   readonly nextKey: (draw: (bound: number) => number) => string;
   readonly onRecord: (record: LoadRecord) => void;
-  /** Whom to ask beside the load, see {@linkcode limits.doubtedReads}. */
+  /** Returns the member that is read beside the load: see {@linkcode limits.doubtedReads}. */
   readonly doubted?: () => Registers | null;
 }
 

@@ -50,7 +50,7 @@ export async function machineSubject(network: Network, timers: TimerProfile, pla
       return { target: `machine ${lost.name}`, at, newLeader, notes };
     },
     probes: () => Promise.resolve(null),
-    // Whoever made the network removes the machines.
+    // The creator of the network removes the machines.
     close: async () => close(),
   };
 }

@@ -75,7 +75,7 @@ export class Machine {
   readonly name: string;
   readonly address: string;
   readonly home: string;
-  /** What runs a command in its network. */
+  /** The command prefix that runs a program in the machine's network namespace. */
   readonly enter: string;
   readonly #signal: AbortSignal;
 

@@ -3,7 +3,7 @@ import { processesOf } from "../cluster/model/topology.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import * as limits from "./limits.ts";
 
-/** What a member of the store wrote of itself. */
+/** A line from the log of a store member. */
 export interface MemberNote {
   readonly member: string;
   /** Milliseconds after the fault. */
@@ -18,7 +18,7 @@ const roles: Readonly<Record<string, string>> = {
   follower: "follows",
 };
 
-/** What the members noted in their logs since `sinceWall` (milliseconds since the epoch), in order. */
+/** Reads the members' log lines since `sinceWall` (milliseconds since the epoch), in order. */
 export async function readNotes(
   spec: ClusterSpec,
   sinceWall: number,
@@ -57,6 +57,6 @@ export interface FaultRecord {
   readonly target: string;
   readonly at: number;
   readonly newLeader: { readonly at: number; readonly name: string } | null;
-  /** What the store's members wrote of themselves since. */
+  /** The lines that the store's members have logged since the fault. */
   readonly notes: readonly MemberNote[];
 }

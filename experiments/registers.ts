@@ -1,9 +1,9 @@
 import type { RegisterAction } from "./linearizability/check.ts";
 
-/** What a live system is asked: Kubernetes's API has no write without a condition. */
+/** The actions on a live system. Kubernetes's API has no write without a condition. */
 export type LiveAction = Exclude<RegisterAction, { kind: "write" }>;
 
-/** What somebody was last told about a key. `version` grows with every write of the whole system under test. */
+/** The last value that a client saw for a key. `version` grows with every write of the whole system under test. */
 export interface Known {
   readonly value: string;
   readonly version: string;
@@ -12,7 +12,7 @@ export interface Known {
 export type OperationResult =
   /** It happened. A read's value, or the written one; null: there is none (any more). */
   | { readonly kind: "done"; readonly known: Known | null; readonly version: string | null }
-  /** Its condition did not hold. `missing`: because there was nothing. */
+  /** The operation's condition did not hold; `missing` if that was because the key did not exist. */
   | { readonly kind: "refused"; readonly missing: boolean }
   /** Nobody knows whether it happened. */
   | { readonly kind: "unknown"; readonly error: string }

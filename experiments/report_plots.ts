@@ -104,7 +104,7 @@ export function percentilePlot(recording: Recording): string {
   return svg(height, "latency of acknowledged writes by percentile", [...grid, ...ticks, ...curves]);
 }
 
-/** What happened in one run, a row each, along its time. */
+/** Plots the events of one run along its time, a row for each. */
 export function timelinePlot(run: RunTimeline): string {
   const rows = steps(run);
   const rowHeight = 22;
@@ -155,7 +155,7 @@ export function historyPlot(history: readonly RegisterOperation[]): string {
   const rowHeight = 28;
   const height = sorted.length * rowHeight + bottom;
   const begin = sorted[0]?.calledAt ?? 0;
-  // What was never answered has no end: it runs out of the picture.
+  // An operation without a response has no end, and runs out of the picture.
   const ends = sorted.flatMap((each) => each.outcome.kind === "unknown" ? [] : [each.returnedAt]);
   const end = Math.max(...ends, ...sorted.map((each) => each.calledAt), begin + 1);
   const lanes = 90;

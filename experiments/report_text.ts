@@ -15,7 +15,7 @@ export function ms(value: number | null): string {
   return value === null ? "-" : value >= 100 ? value.toFixed(0) : value.toFixed(1);
 }
 
-/** What the headline counts, in words. */
+/** Names the interval that the headline measures. */
 export function gapName(report: Report): string {
   if (report.scenario === "scheduler-kill") return "fault -> next bind";
   if (report.scenario === "controller-kill") return "fault -> next reconcile";

@@ -1,4 +1,7 @@
-/** What an experiment breaks. Apart from how it does: the CLI names them without loading that. */
+/**
+ * The names of the scenarios. They are apart from their implementation, so that the CLI can list them without loading
+ * that.
+ */
 export const scenarios = [
   "leader-kill",
   "pause-leader",
@@ -11,7 +14,7 @@ export const scenarios = [
 /** `machine-loss` is not among those that a running cluster can be put through: it makes machines of its own. */
 export type Scenario = typeof scenarios[number] | "machine-loss";
 
-/** Those that hit the store's members alone: any store can be put through them. */
+/** Whether a scenario hits only the store's members, so that it can run on any store. */
 export function isStoreScenario(scenario: string): boolean {
   return scenario === "leader-kill" || scenario === "pause-leader" || scenario === "partition-leader" ||
     scenario === "power-loss";

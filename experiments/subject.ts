@@ -4,7 +4,7 @@ import type { ProbeRecord } from "./probes.ts";
 import type { Registers } from "./registers.ts";
 import type { WatchedEvent, WatcherConfig } from "./watchers.ts";
 
-/** What an experiment breaks and asks: a cluster through its API, its store alone, or somebody else's store. */
+/** The system under test: a cluster through its API, its store alone, or another store. */
 export interface Subject {
   /** For the report: `sauropod API`, `sauropod store`, `etcd 3.4.30, tuned timers`. */
   readonly title: string;
@@ -18,7 +18,7 @@ export interface Subject {
   watchers(): Promise<readonly WatcherConfig[]>;
   /** Breaks it once, as the scenario says; resolves when what was broken on purpose is whole again. */
   inject(scenario: Scenario, draw: (bound: number) => number, signal: AbortSignal): Promise<FaultRecord>;
-  /** What the scenario asks of a scheduler or controller manager meanwhile; null: nothing. */
+  /** Starts the probes of a scheduler or controller manager that the scenario needs, or returns null for none. */
   probes(scenario: Scenario): Promise<{ readonly records: readonly ProbeRecord[]; stop(): Promise<void> } | null>;
   /**
    * The whole history from `from` on as the system tells it now, by a watch of its own; null where it keeps too little of

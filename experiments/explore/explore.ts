@@ -7,7 +7,7 @@ import { type Baseline, type RunResult, runScenario, type RunSettings } from "./
 import { differences, maskOf } from "./state.ts";
 
 export interface ExploreSettings extends RunSettings {
-  /** Of the runs with seeded faults. */
+  /** The number of runs with seeded faults. */
   readonly runs: number;
   readonly seed: number;
   /** Runs at once. */

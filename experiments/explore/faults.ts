@@ -18,7 +18,7 @@ export type Fault =
   /** The step's events of this resource never arrive: the watch expires, and the operator has to list again. */
   | { readonly kind: "broken-watch"; readonly step: number; readonly resource: string };
 
-/** What the operator did in one step of a run without faults. */
+/** The operator's activity in one step of a run without faults. */
 export interface StepActivity {
   readonly writes: number;
   /** The resources whose watches delivered something. */

@@ -33,7 +33,7 @@ export interface RunSettings {
   readonly signal: AbortSignal;
 }
 
-/** What the runs without faults have shown. */
+/** The expected behaviour, taken from the runs without faults. */
 export interface Baseline {
   /** After each step. */
   readonly states: readonly State[];
@@ -57,7 +57,7 @@ export interface RunResult extends Omit<Baseline, "masked"> {
   readonly injected: number;
   /** How often the operator ended by itself. */
   readonly crashes: number;
-  /** What happened, a line each. Faults begin with "!". */
+  /** A line for each thing that happened. Faults begin with "!". */
   readonly story: readonly string[];
   /** The end of the operator's output, or of its output when it last ended by itself. */
   readonly output: string;
@@ -99,7 +99,7 @@ class Run {
   readonly #baseline: Baseline | null;
   readonly #platform: Platform;
   readonly #story: string[] = [];
-  /** By their keys in the store: all that were written since the server was ready. */
+  /** All objects that were written since the server was ready, by their keys in the store. */
   readonly #objects = new Map<string, Json>();
   readonly #newest = new Map<string, string>();
   #state: State | null = null;
@@ -197,7 +197,7 @@ class Run {
     }
     if (operator.isStarted) return true;
     await this.#stopping;
-    // Its successor would wait for the Lease of its leader election to expire.
+    // The operator's successor would otherwise wait for the Lease of its leader election to expire.
     for (const [namespace = "", name = ""] of injector.leases.values().map((each) => each.split("/"))) {
       await deleteObject(
         { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { namespace, name } },

@@ -15,7 +15,7 @@ export type * from "./history.ts";
 export interface CheckOptions {
   /** Steps of the search over all keys before it gives up. */
   readonly stepsMax?: number;
-  /** What a key may hold at first; default: it does not exist. */
+  /** The values that a key may hold at first. By default it does not exist. */
   readonly initial?: (key: string) => readonly RegisterValue[];
 }
 

@@ -121,8 +121,8 @@ Deno.test("checkLinearizable() gives up after stepsMax and says so instead of gu
 });
 
 /**
- * What clients of a true register would have seen: each operation takes effect at one moment between its call and its
- * return; some never learn how it ended.
+ * Generates the history that clients of a true register would see. Each operation takes effect at one moment between
+ * its call and its return, and some never learn how they ended.
  */
 function randomHistory(seed: number, count: number, lostShare = 0.05): RegisterOperation[] {
   const random = prng(seed);
@@ -353,7 +353,7 @@ Deno.test("checkLinearizable() decides a failover that left 300 writes without a
     returnedAt: at + 40,
   });
   const steps: RegisterOperation[] = [operation(0, 0, create("v"), done)];
-  // What a deposed leader was told: swaps and overwrites that nobody ever saw, and one that somebody did.
+  // A deposed leader got swaps and overwrites that nobody ever saw, and one that somebody did.
   for (let i = 0; i < 300; i++) {
     steps.push(operation(100 + i, 50 + i, i % 3 === 0 ? put(`lost${i}`) : swap("v", `lost${i}`), unknown));
   }

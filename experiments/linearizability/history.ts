@@ -25,7 +25,7 @@ export type RegisterOutcome =
   | { readonly kind: "unknown" };
 
 export interface RegisterOperation {
-  /** Who did it; operations of one client do not overlap. For drawing alone. */
+  /** The client, whose operations do not overlap. It is used only for drawing. */
   readonly client: number;
   readonly key: string;
   readonly action: RegisterAction;

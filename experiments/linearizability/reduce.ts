@@ -83,9 +83,8 @@ function dropSingles(history: readonly RegisterOperation[], freeStart: boolean):
 function isRemovable(operation: RegisterOperation, others: readonly RegisterOperation[]): boolean {
   if (operation.outcome.kind === "read" || operation.outcome.kind === "refused") return true;
   if (operation.outcome.kind !== "unknown") return false;
-  // Its effect would be seen by a refusal, or by whoever names its value (or its absence); without these it is mute:
-  // an order that holds it stays one when it and nothing else is taken out only if nobody was in between, so unconditional
-  // writes keep it too.
+  // A write can be observed by a refusal, or by an operation that names its value or its absence. Without these it can
+  // be removed from an order only if nothing came in between, so unconditional writes keep it too.
   const { action } = operation;
   if (action.kind === "get") return true;
   return others.every((each) =>
@@ -118,7 +117,7 @@ export function drawHistory(history: readonly RegisterOperation[]): string {
     column++;
     if (isCall) {
       start.set(operation, column);
-      // What never returned needs room for its words before anything else of its client.
+      // An operation that never returned needs room for its label before the next one of its client.
       continue;
     }
     column = Math.max(column, (start.get(operation) ?? 0) + describeOperation(operation).length + 3);

@@ -75,7 +75,7 @@ interface Move {
   readonly calledAt: number;
   /** Infinity: its outcome is unknown. */
   readonly returnedAt: number;
-  /** Its answer fits this state. */
+  /** Whether the operation's response is possible in this state. */
   readonly fits: (state: number) => boolean;
   readonly isObserver: boolean;
   /** The one state that it can happen in, if it has an answer and that is a named value; else -1. */
@@ -163,11 +163,14 @@ function optionsIn(state: number, timeline: Timeline): readonly Move[] {
   ];
 }
 
-/** Which operations are in the order already, and which may come next: all called before the first return still to come. */
+/**
+ * Tracks the operations that are in the order already, and those that may come next: all that were called before the
+ * first return still to come.
+ */
 class Timeline {
-  /** By call. */
+  /** The operations, sorted by their call. */
   readonly #moves: readonly Move[];
-  /** Those with an answer, by return. */
+  /** The operations that have a response, sorted by their return. */
   readonly #returns: readonly Move[];
   readonly #position = new Map<Move, number>();
   readonly #done: Uint8Array;
@@ -176,7 +179,7 @@ class Timeline {
   #firstReturn = 0;
   /** Called and of unknown outcome, before `#firstCall`: they may come at any time. */
   readonly #unknown: readonly Move[];
-  /** Of each state, how many still have to happen in it, and how many may still lead to it. */
+  /** For each state, how many operations still have to happen in it, and how many may still lead to it. */
   readonly #needed = new Map<number, number>();
   readonly #writers = new Map<number, number>();
   missing: number;

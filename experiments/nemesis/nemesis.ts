@@ -92,7 +92,7 @@ export function startNemesis(
       await timers.sleep(upTo(limits.calmMsMin, limits.calmMsMax), stopping.signal).catch(() => {});
       if (stopping.signal.aborted) return;
       await once(nemesisKinds[random.int(nemesisKinds.length)] ?? "kill-one").catch((error) => {
-        // Who was chosen died before it was hit: the next fault finds another.
+        // The chosen target died before it was hit; the next fault finds another.
         if (!String(error).includes("is not running")) throw error;
       });
       // Mostly one fault at a time: the cluster must live through each. Now and then the next comes at once.

@@ -153,7 +153,7 @@ export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platf
       const target = Math.min(state.compared, (await store.status()).revision - limits.compactKeep);
       if (target > revision) await store.compact(target);
     });
-    // What an operator does once there is room again. A disk that is full still would only raise it anew.
+    // An operator disarms the alarm once there is room again. A disk that is still full would only raise it anew.
     every(limits.disarmPeriodMs, async () => {
       if (!breaker.faulty) await disarmNoSpace(store);
     });
@@ -252,7 +252,7 @@ class Windows {
     }
   }
 
-  /** Its keys go, in one transaction: watches are told of that too. */
+  /** Deletes a window's keys in one transaction, which the watches see too. */
   async #remove(number: number): Promise<void> {
     const keys = Array.from({ length: limits.keysPerWindow }, (_, i) => `${this.#prefix}register-${i}/${number}`);
     const success = keys.map((key) => ({ kind: "delete" as const, key: utf8(key) }));

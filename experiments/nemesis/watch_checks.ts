@@ -2,10 +2,11 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import type { KeyValue, StoreEvent } from "../../store/mod.ts";
 
 /**
- * What a watch promises, as etcd's robustness tests name it. Filter: only keys that were asked for. Ordered: revisions
- * never go back. Unique: no event twice. Atomic: all events of a revision in one delivery. Bookmarkable: nothing at or
- * below a revision of which it was said that all was delivered. Resumable: one opened again misses nothing at its seam.
- * Reliable: nothing is missing in between. PrevKV: the pair before is the pair before. IsCreate: a create is told as one.
+ * The guarantees of a watch, as etcd's robustness tests name them. Filter: only keys that were asked for. Ordered:
+ * revisions never go back. Unique: no event comes twice. Atomic: all events of a revision come in one delivery.
+ * Bookmarkable: nothing comes at or below a revision that was declared complete. Resumable: a reopened watch misses
+ * nothing. Reliable: nothing is missing in between. PrevKV: the previous pair is right. IsCreate: a create is reported
+ * as one.
  */
 export const watchChecks = [
   "Filter",
