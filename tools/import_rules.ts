@@ -1,4 +1,6 @@
-/** Which packages there are, which files are cores, and who may import whom. Paths are repo-relative. */
+/**
+ * This module lists the packages, the files that are cores, and the imports that are allowed. Paths are repo-relative.
+ */
 
 export interface Edge {
   readonly from: string;

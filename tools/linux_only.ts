@@ -1,10 +1,13 @@
 import type { Edge } from "./import_rules.ts";
 
-/** What calls the kernel in ways that only Linux knows. */
+/** These files make system calls that only Linux has. */
 export const needsLinux =
   /^(containers\/(launch|network|confinement|build)|kubelet\/runtime\/(container|cri))\/|^platform\/deno\/libc\.ts$/;
 
-/** What starts on any system: the library, the CLI, and the processes of clusters whose containers are processes or simulated. */
+/**
+ * These entry points must start on any system: the library, the CLI, and the processes of clusters whose containers are
+ * processes or simulated.
+ */
 const starts =
   /^(mod|client\/mod|platform\/node\/mod|cli\/(frame|verbs\/mod)|cluster\/(main|entry\/(up|supervisor|envtest|envtest_etcd|all_in_one|store|etcd|apiserver|balancer|controller_manager|scheduler|kubelet|proxy|hollow_nodes)))\.ts$/;
 

@@ -1,6 +1,6 @@
 /**
- * What a core may use beyond the language itself: pure functions of their arguments that no ECMAScript library declares.
- * Whatever is not here (Deno, timers, fetch, crypto, console, performance) does not resolve in a core.
+ * These declarations are all that a core may use beyond the language itself: pure functions that no ECMAScript library
+ * declares. Anything else (Deno, timers, fetch, crypto, console, performance) does not resolve in a core.
  */
 
 declare class TextEncoder {

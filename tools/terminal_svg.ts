@@ -8,7 +8,7 @@ const characterWidth = 7.82;
 const margin = 18;
 const barHeight = 34;
 
-/** What is drawn in a colour of its own; the first that matches wins. */
+/** Text that matches is drawn in its own colour; the first match wins. */
 const colours: readonly (readonly [RegExp, string])[] = [
   [/^(?:[A-Z]+ {2,})+[A-Z]+$/, "#7d8590"],
   [/\b(?:Ready|Running)\b/, "#3fb950"],

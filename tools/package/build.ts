@@ -17,7 +17,7 @@ import { declarationsOf } from "./declarations.ts";
 import { packageProblems, runtimeImports, writeExplanations } from "./manifest.ts";
 import { deno, licencesOf, vendor } from "./vendor.ts";
 
-/** What programs import; package.json has a name for each. */
+/** Programs import these modules; package.json has a name for each. */
 const libraries = [
   "mod.ts",
   "cluster/npm/on_node.ts",
@@ -27,7 +27,7 @@ const libraries = [
   "api/resources.ts",
 ] as const;
 
-/** What is started by its path. */
+/** These files are started by their path. */
 const programs = /^(cluster\/main|cluster\/npm\/(kind_)?launcher|cluster\/entry\/[a-z]\w*|kubelet\/images\/\w+)\.ts$/;
 
 async function build(root: string): Promise<string> {

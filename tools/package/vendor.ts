@@ -18,7 +18,7 @@ export async function vendor(
   for (const [specifier, source] of Object.entries(imports)) {
     if (!source.startsWith("npm:")) continue;
     const name = specifier.replace(/^@|\.js$/g, "").replaceAll("/", "-");
-    // By name: `export *` would lose the exports of a CommonJS package.
+    // The exports are listed by name, because `export *` would lose those of a CommonJS package.
     const names = Object.keys(await import(specifier)).filter((each) => /^(?!default$|__esModule$)[\w$]+$/.test(each));
     const text = `import "${specifier}";\nexport { ${names.join(", ")} } from "${specifier}";\n`;
     await Deno.writeTextFile(`${scratch}/${name}.js`, text);

@@ -1,4 +1,7 @@
-/** Which test files share a process, and which processes may run at the same time. Every list holds path prefixes. */
+/**
+ * This module decides which test files share a process, and which processes may run at the same time. Every list holds
+ * path prefixes.
+ */
 
 /** Files whose verdict depends on a cluster's timers being served promptly. Nothing runs beside them. */
 const runsAlone: readonly string[] = [
