@@ -27,11 +27,11 @@ function assertRefused({ code, stderr }: Ran, sentence: RegExp): void {
   assert.match(stderr, /✖ .*\n(.*\n)?$/, `more than a sentence and a hint: ${stderr}`);
 }
 
-function everywhere(kind: string, apiVersion: string, name: string): string {
+function everywhere(kind: string, apiVersion: string, name: string, namespace = "default"): string {
   return JSON.stringify({
     apiVersion: "policy.karmada.io/v1alpha1",
     kind: "PropagationPolicy",
-    metadata: { name },
+    metadata: { name, namespace },
     spec: { resourceSelectors: [{ apiVersion, kind, name }], placement: {} },
   });
 }
@@ -57,6 +57,8 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
     assert.deepEqual(await memberStates(test), ["member1 Ready", "member2 Ready"]);
     assert.deepEqual((await statusOf(test)).members.map(({ zones }) => zones), [["zone-a"], ["zone-b"]]);
     assert.equal((await test.ok("config", "current-context")).trim(), "sauropod-lab");
+    assert.equal(await test.ok("config", "get-contexts", "-o", "name"), "sauropod-lab\nsauropod-member1\n");
+    assertRefused(await federation("up", "--members", "27"), /26/);
     const all = (await federation("kubeconfig", "--path")).stdout.trim();
     const zone = "jsonpath={.items[0].metadata.labels.topology\\.kubernetes\\.io/zone}";
     assert.equal(await test.ok(`--kubeconfig=${all}`, "--context=member2", "get", "nodes", "-o", zone), "zone-b");
@@ -79,7 +81,7 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
     assert.match(await federationOk("get", "po"), /^CLUSTER +NAME.*\nmember1 +web-.*\nmember2 +web-/);
   });
 
-  await t.step("the members' credentials are hidden from viewers, and from editors of other namespaces", async () => {
+  await t.step("the members' credentials are hidden from viewers, editors and the admin role", async () => {
     await test.ok("create", "clusterrolebinding", "viewer", "--clusterrole=view", "--user=viewer");
     await test.ok("create", "rolebinding", "editor", "--clusterrole=admin", "--user=editor");
     for (const user of ["viewer", "editor", "system:serviceaccount:default:default"]) {
@@ -87,6 +89,9 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
         assert.match((await test.kubectl([`--as=${user}`, "get", ...request])).stderr, /Forbidden/, user);
       }
     }
+    await test.ok("create", "clusterrolebinding", "admin", "--clusterrole=admin", "--user=admin");
+    assert.match((await test.kubectl(["--as=admin", "get", "secrets", "-n", "karmada-cluster"])).stderr, /Forbidden/);
+    assert.doesNotMatch(await test.ok("--as=admin", "get", "secrets", "-A"), /member1/);
     // Nor does a policy carry them into a member, where other people may read them.
     const resourceSelectors = [{ apiVersion: "v1", kind: "Secret" }];
     await test.apply(JSON.stringify({
@@ -115,6 +120,7 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
         text.replace(line("client-certificate-data"), "token: wrong").replace(line("client-key-data"), ""),
         /refused/,
       ],
+      ["edge", text.replace(/^( *)server: /m, "$1tls-server-name: other\n$&"), /tls-server-name/],
       ["edge", hub, /is the hub itself/],
       ["edge", (await federation("kubeconfig", "--member", "member2")).stdout, /is the member "member2" already/],
       ["member2", text, /Another cluster is the member "member2"/],
@@ -140,6 +146,28 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
     assert.deepEqual(Object.keys(data).sort(), ["caBundle", "token"]);
     await inOwn("wait", "--for=create", "deployment/web");
     assertRefused(await federation("up", "--members", "3"), /A cluster that was joined is called "member3"/);
+  });
+
+  await t.step("a repeated `join` revokes the token, also when it is run with that very token", async () => {
+    const former = `${test.home}/former.yaml`;
+    await Deno.writeTextFile(former, (await federation("kubeconfig", "--member", "member3")).stdout);
+    await test.ok(`--kubeconfig=${former}`, "get", "nodes");
+    await federationOk("join", "member3", "--kubeconfig", former);
+    assert.match(
+      (await test.kubectl([`--kubeconfig=${former}`, "get", "nodes"])).stderr,
+      /Unauthorized|logged in|Forbidden/,
+    );
+    await federationOk("get", "nodes", "--member", "member3");
+  });
+
+  await t.step("another cluster at a member's address refuses the token, and `status` fails", async () => {
+    const moveTo = (spec: object) =>
+      test.ok("patch", "cluster/member3", "--type=merge", "-p", JSON.stringify({ spec }));
+    const [first, , third] = (await statusOf(test)).members;
+    await moveTo({ apiEndpoint: first?.apiServer, insecureSkipTLSVerification: true });
+    await test.ok("wait", "cluster/member3", "--for=jsonpath={.status.conditions[0].reason}=InvalidCredentials");
+    assert.equal((await federation("status")).code, 3);
+    await moveTo({ apiEndpoint: third?.apiServer, insecureSkipTLSVerification: null });
   });
 
   await t.step("`up` starts what is stopped, and replaces a member that was deleted", async () => {
@@ -201,26 +229,69 @@ Deno.test("federation: a cluster is called its own, or said to stay, by what it 
   });
 });
 
-Deno.test(skipIf(upstreamMissing(), "federation: kube-apiserver joins, gets objects, and leaves"), async () => {
-  await using upstream = await startUpstream();
-  await using test = await TestHome.make(simulated);
-  const there = (...args: string[]) => test.ok(`--kubeconfig=${upstream.kubeconfig}`, ...args);
-  const join = () => test.clusterOk("federation", "join", "real", "--kubeconfig", upstream.kubeconfig);
-  await test.clusterOk("federation", "up", "--members", "0");
-  assert.match(await join(), /a token that expires at/);
-  await test.ok("create", "deployment", "web", "--image=web", "--replicas=2");
-  await test.apply(everywhere("Deployment", "apps/v1", "web"));
-  await there("wait", "--for=create", "deployment/web");
+Deno.test(
+  skipIf(upstreamMissing(), "federation: kube-apiserver joins, gets objects, keeps its own, and leaves"),
+  async () => {
+    await using upstream = await startUpstream();
+    await using test = await TestHome.make(simulated);
+    const there = (...args: string[]) => test.ok(`--kubeconfig=${upstream.kubeconfig}`, ...args);
+    const join = () => test.clusterOk("federation", "join", "real", "--kubeconfig", upstream.kubeconfig);
+    await test.clusterOk("federation", "up", "--members", "0");
+    assert.match(await join(), /a token that expires at/);
+    await test.ok("create", "deployment", "web", "--image=web", "--replicas=2");
+    await test.apply(everywhere("Deployment", "apps/v1", "web"));
+    await there("wait", "--for=create", "deployment/web");
 
-  upstream.startControllerManager();
-  await there("wait", "--for=create", "serviceaccount/default", "--timeout=50s");
-  assert.doesNotMatch(await join(), /expires/);
-  await test.ok("scale", "deployment/web", "--replicas=3");
-  await test.ok("wait", "deployment/web", "--for=jsonpath={.status.replicas}=3");
-  assert.equal((await test.clusterOk("federation", "get", "pods")).match(/^real +web-/gm)?.length, 3);
+    const former = `${test.home}/former.yaml`;
+    await Deno.writeTextFile(former, (await test.cluster(["federation", "kubeconfig", "--member", "real"])).stdout);
 
-  assert.doesNotMatch(await test.clusterOk("federation", "leave", "real"), /could not/);
-  await test.until("the account has gone", async () =>
-    !/karmada-real/.test(await there("get", "clusterroles,clusterrolebindings,sa,secrets", "-A", "-o", "name")));
-  await there("get", "deployment/web");
-});
+    upstream.startControllerManager();
+    await there("wait", "--for=create", "serviceaccount/default", "--timeout=50s");
+    assert.doesNotMatch(await join(), /expires/);
+    assert.notEqual((await test.kubectl([`--kubeconfig=${former}`, "get", "secrets"])).code, 0);
+    await test.ok("scale", "deployment/web", "--replicas=3");
+    await test.ok("wait", "deployment/web", "--for=jsonpath={.status.replicas}=3");
+    assert.equal((await test.clusterOk("federation", "get", "pods")).match(/^real +web-/gm)?.length, 3);
+
+    // The namespace of the hub's objects goes, and the one with an object of the member's own stays.
+    for (const name of ["plain", "shared"]) {
+      await test.ok("create", "namespace", name);
+      await test.ok("create", "deployment", "web", "--image=web", "--port=80", "-n", name);
+      await test.ok("expose", "deployment", "web", "-n", name);
+      await test.apply(everywhere("Deployment", "apps/v1", "web", name));
+      await test.apply(everywhere("Service", "v1", "web", name).replace('"name":"web"', '"name":"service"'));
+      await test.until("the objects arrive", async () =>
+        (await test.kubectl([`--kubeconfig=${upstream.kubeconfig}`, "get", "deploy/web", "svc/web", "-n", name]))
+          .code === 0);
+    }
+    await there("create", "configmap", "own", "-n", "shared");
+    await test.ok("delete", "namespace", "plain", "shared");
+    await there("wait", "--for=delete", "namespace/plain", "--timeout=55s");
+    assert.match(
+      await test.clusterOk("federation", "status"),
+      /namespace\/shared +not deleted, because of ConfigMap shared\/own/,
+    );
+
+    const accountGoes = () =>
+      test.until("the account has gone", async () =>
+        !/karmada-real|sauropod-hub/.test(
+          await there("get", "clusterroles,clusterrolebindings,sa,secrets,leases", "-A", "-o", "name"),
+        ));
+    // This is what a `leave` has done that is killed before it reaches the member.
+    await test.ok(
+      "patch",
+      "cluster/real",
+      "--type=merge",
+      "-p",
+      '{"metadata": {"finalizers": ["sauropod.dev/leave"]}}',
+    );
+    await test.ok("delete", "cluster/real", "--wait=false");
+    assert.doesNotMatch(await test.clusterOk("federation", "leave", "real"), /could not/);
+    await accountGoes();
+    await join();
+    assert.match(await test.clusterOk("federation", "down"), /real was joined: it stays/);
+    await accountGoes();
+    await there("get", "deployment/web");
+    await there("get", "configmap/own", "-n", "shared");
+  },
+);

@@ -64,6 +64,18 @@ Deno.test("replicas move between members as their policies say", async (t) => {
     },
   );
 
+  await t.step("a failover outlasts the death of the hub at any of its stages", async () => {
+    for (const afterMs of [4_000, 5_150, 5_400]) {
+      federation.cutOff(["member1"]);
+      await hub.clock.advance(afterMs);
+      await world.powerOff(hub);
+      for (const { name } of hub.machines) await hub.chaos.restart(name);
+      await world.settles("web", [2], deployments, ["member2"]);
+      await world.heal();
+      await world.settles("web", [2, 0]);
+    }
+  });
+
   await t.step("announced maintenance delays a failover", async () => {
     const { client } = world.member("member1");
     await client.create<Lease>(leases, { metadata: maintenanceLease, spec: { leaseDurationSeconds: 6 } });

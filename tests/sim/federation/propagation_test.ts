@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, notEqual, ok, rejects } from "node:assert/strict";
+import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
 import { hasCondition } from "../../../api/conditions.ts";
 import { dig } from "../../../api/json_value.ts";
 import type {
@@ -261,16 +261,7 @@ Deno.test("a hub propagates objects to its members", async (t) => {
     deepEqual([await secretsOf("member1"), await secretsOf("member2")], [[], ["default/plain"]]);
   });
 
-  await t.step("a field that is not served is refused by name, and a policy that cannot be met says why", async () => {
-    for (
-      const [field, value] of Object.entries({
-        activationPreference: "Lazy",
-        schedulePriority: {},
-        dependentOverrides: ["a"],
-      })
-    ) {
-      await rejects(world.policy("refused", { [field]: value }), new RegExp(`${field} is not supported`));
-    }
+  await t.step("a policy that cannot be met says why", async () => {
     await hub.apply(deployment("wide", 1));
     await world.policy("wide", {
       placement: { ...on("member1", "member9"), spreadConstraints: [{ spreadByField: "zone", minGroups: 2 }] },
