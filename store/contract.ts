@@ -12,8 +12,8 @@ import {
 } from "./types.ts";
 
 /**
- * What every store must do, whatever it is made of: in memory, a member behind frames, a real etcd, our gateway behind
- * etcd's API. Each test works under a prefix of its own, in real time, on a store that others may use as well.
+ * These tests hold for every store: in memory, a member behind frames, a real etcd, and our gateway behind etcd's API.
+ * Each works under a prefix of its own, in real time, on a store that others may use as well.
  */
 export interface StoreUnderTest {
   readonly store: Store;

@@ -17,8 +17,8 @@ export interface MemberAddresses {
 }
 
 /**
- * What a change of members says beside the configuration; travels as the context of a `config` entry. It names every
- * member's addresses as the leader knows them: those that the first members were started with are in no earlier entry.
+ * The context of a `config` entry, which accompanies the new configuration. It names every member's addresses as the
+ * leader knows them, because those that the first members were started with are in no earlier entry.
  */
 export interface DirectoryChange {
   readonly members: readonly (MemberAddresses & { readonly id: string })[];
@@ -38,8 +38,9 @@ const magic = 0x53576d31;
 const removedMax = 4096;
 
 /**
- * Who belongs to the cluster at the applied index, and where they said they listen. Replicated: entries of kind `config`
- * change it, snapshots carry it. `MemberTable` weighs these addresses against those that a member was started with.
+ * The cluster's members at the applied index, with their announced addresses. It is replicated: entries of kind
+ * `config` change it, and snapshots carry it. `MemberTable` weighs these addresses against those that a member was
+ * started with.
  */
 export class Directory {
   configuration: Configuration;
@@ -124,7 +125,7 @@ export class Directory {
   }
 }
 
-/** Who belonged to the cluster at this snapshot. @param otherwise for one that does not say @throws RangeError */
+/** Returns the cluster's members as of this snapshot. @param otherwise for one that does not say @throws RangeError */
 export function configurationIn(snapshot: Uint8Array, otherwise: Configuration): Configuration {
   const reader = prefixReader(snapshot);
   return reader === null ? otherwise : readConfiguration(reader.fields);

@@ -80,7 +80,7 @@ export interface MachineParts {
   readonly machine: StoreMachine;
   readonly mvcc: Mvcc;
   readonly hub: WatchHub;
-  /** Who is told of what is applied from now on. */
+  /** Registers a hook for the commands that are applied from now on. */
   readonly onApplied: (hook: AppliedHook) => void;
 }
 

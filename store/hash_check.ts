@@ -23,7 +23,7 @@ export interface HashCheckParts {
   readonly intervalMs: number;
 }
 
-/** What the leader asks: the hash of these keys, of a member that has applied `index`. */
+/** The leader's request for the hash of these keys, from a member that has applied `index`. */
 interface Question {
   readonly number: number;
   readonly index: number;

@@ -12,12 +12,14 @@ export const storeLimits = {
   rangeResponseBytesMax: 128 * 1024 ** 2,
   /** Longer messages leave as several frames. */
   fragmentBytesMax: 4 * 1024 ** 2,
-  /** Of a message put together from fragments; the other end is cut off beyond it. */
+  /** The largest message that is assembled from fragments. Beyond it the other end is cut off. */
   messageBytesMax: 512 * 1024 ** 2,
   /** A pair from a message over this is copied, so that one kept pair does not keep a whole page of them alive. */
   sharedMessageBytesMax: 64 * 1024,
 
-  /** Whoever reads all of the store takes it in pages: bytes of one, pairs of the first, of any. */
+  /**
+   * A full read of the store goes in pages. These are the bytes of a page, and the pairs of the first and of any page.
+   */
   pageBytes: 1024 ** 2,
   pageKeysFirst: 100,
   pageKeysMax: 1_000,
@@ -49,7 +51,10 @@ export const storeLimits = {
   connectionInFlightMax: 4_096,
   connectionsMax: 1_024,
 
-  /** What one client connection keeps unanswered at most; below the server's bound, so that it is met here. */
+  /**
+   * The most requests in flight on one client connection. It is below the server's limit, so that the client meets it
+   * first.
+   */
   clientInFlightMax: 2_048,
   /** Calls of one client that wait for a leader to appear. */
   clientWaitingMax: 8_192,

@@ -10,13 +10,13 @@ export interface LinkDeps extends Pick<Platform, "clock" | "timers" | "random"> 
   readonly routes: Routes;
 }
 
-/** What a member says of who leads. */
+/** A member's report of the current leader. */
 export interface LeaderHint {
   readonly memberId: string;
   /** "": it knows of none. */
   readonly leaderId: string;
   readonly term: number;
-  /** Its heartbeats are slow: it must be told when a call is overdue. */
+  /** Whether the member's heartbeats are slow, so that it must be told when a call is overdue. */
   readonly isResting: boolean;
 }
 
@@ -174,7 +174,7 @@ export class Link {
     this.endWatches(why);
   }
 
-  /** Their owners go on elsewhere. */
+  /** Ends the link's watches, whose owners continue on another. */
   endWatches(why: string): void {
     const watches = [...this.#watches.values()];
     for (const id of this.#watches.keys()) this.#connection?.send(pack([watchCode.cancel, id]));

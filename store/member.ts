@@ -21,15 +21,16 @@ import type { Store, StoreStatus } from "./types.ts";
 import { decodeCommand, encodeCommand, WireError } from "./wire.ts";
 
 export interface MemberConfig extends Omit<ReplicaConfig, "logOverflow"> {
-  /** What the leader does when nobody else compacts. Default: it keeps 100,000 revisions. */
+  /** The leader's policy for automatic compaction. By default it keeps 100,000 revisions. */
   readonly compaction?: CompactionPolicy;
   /** Between two comparisons of the members' data by the leader (etcd: corrupt-check-time); 0: none. Default 10 s. */
   readonly hashCheckIntervalMs?: number;
   /** Values of superseded versions kept in memory, the newest; older ones are on the disk. Default 4 MiB. */
   readonly historyResidentBytes?: number;
   /**
-   * What is left of leases longer than this survives a change of leaders (etcd: experimental-enable-lease-checkpoint, with
-   * -persist). Absent: a new leader gives every lease its whole TTL again, etcd's default.
+   * The remaining TTL of leases longer than this survives a change of leaders (etcd:
+   * experimental-enable-lease-checkpoint, with -persist). If absent, a new leader gives every lease its whole TTL
+   * again, which is etcd's default.
    */
   readonly leaseCheckpointIntervalMs?: number;
   /** Default 1, as in etcd. */

@@ -1,7 +1,7 @@
 import type { Metrics } from "../platform/mod.ts";
 import type { StoreStatus } from "./types.ts";
 
-/** What a member says of itself, by etcd's names. @param status of now, asked when somebody scrapes */
+/** Registers a member's status metrics, under etcd's names. @param status of now, asked when somebody scrapes */
 export function showStatus(metrics: Metrics, status: () => StoreStatus): void {
   const server = (name: string, help: string) => metrics.gauge(`etcd_server_${name}`, help);
   const hasLeader = server("has_leader", "1 while this member knows a leader.");

@@ -18,7 +18,7 @@ class Trio {
   readonly world: World;
   readonly hosts: SimHost[];
   readonly running: (Member | null)[] = [null, null, null];
-  /** Of each member. */
+  /** The spans of each member. */
   readonly spans: readonly OtlpSpan[][] = [[], [], []];
   readonly #config: Partial<MemberConfig>;
 

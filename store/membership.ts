@@ -57,7 +57,7 @@ export function createMembership(
       const left = voters(replica).filter((voter) => voter !== id);
       if (!isLearner) checkStarted(replica, left, null);
       if (id === self) {
-        // Whoever leads next makes the change: a leader that removes itself could leave before the others know.
+        // The next leader makes the change, because a leader that removes itself could leave before the others know.
         await replica.transferLeadership();
         throw new StoreError("NotLeader", `Cannot remove ${id}: it hands leadership over first`);
       }

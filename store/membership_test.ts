@@ -134,7 +134,8 @@ Deno.test("a dead member is removed and another takes its place, caught up by a 
   await crowd.grow("m4", { snapshotEntries: 20 });
   assert.deepEqual(await crowd.voters(), ["m1", "m2", "m4"]);
   assert.equal((await crowd.keys()).length, 61);
-  // Its own disk says so too: the one that was started with m4 knows m1 and m2 after a power loss, without m3.
+  // The membership is on the disk too: the member that was started with m4 knows m1 and m2 after a power loss, without
+  // m3.
   crowd.world.host("m4").crash();
   await crowd.start("m4", [placeOf("m4")], { join: true, snapshotEntries: 20 });
   await crowd.converged();

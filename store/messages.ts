@@ -10,7 +10,7 @@ export const watchCode = { begin: 3, cancel: 4, progress: 5 } as const;
 /** `[code, 0]`, without a response: a call is overdue. Only for a member that has said that it rests. */
 export const overdueCode = 17;
 
-/** What a server says: `[kind, id, ...]`. */
+/** The kinds of a server's messages, which have the form `[kind, id, ...]`. */
 export const answer = {
   ok: 0,
   error: 1,

@@ -1,6 +1,6 @@
 import { asInteger, pack, unpack } from "./wire.ts";
 
-/** What members say to each other past the log: `[kind, ...]`. A kind that is not known is left. */
+/** The kinds of messages that members exchange outside the log, as `[kind, ...]`. An unknown kind is ignored. */
 export const noteKind = { hashQuestion: 1, hashAnswer: 2, noSpace: 3, space: 4 } as const;
 
 export function encodeNote(kind: number, ...fields: readonly unknown[]): Uint8Array {

@@ -39,8 +39,8 @@ import {
 } from "./wire.ts";
 
 /**
- * What a client may ask of a member, described once: `remote.ts` asks by it and `serve.ts` answers by it. A question is
- * `[code, id, ...]`, and behind that the verb, where methods share a code, and the arguments; the answer is one field.
+ * A method of a member, described once: `remote.ts` calls by it and `serve.ts` answers by it. A request is `[code, id,
+ * ...]`, followed by the verb, where methods share a code, and the arguments. The response is one field.
  *
  * Versions meet while a cluster is upgraded (`testdata/protocol_1.txt`): a code, a verb or a field keeps its meaning, and
  * what comes later is added at the end, where it may be missing.
@@ -57,7 +57,10 @@ export interface Method<Args extends readonly unknown[], Result> {
   readonly timeoutMs?: number;
 }
 
-/** Who may answer: the leader; the leader or, while none is known, who knew one last; anyone; the leader or anyone. */
+/**
+ * The members that may answer: the leader; the leader or, while none is known, the last to know one; anyone; the leader
+ * or anyone.
+ */
 export type Route = "leader" | "preferLeader" | "any" | "leaderOrAny";
 
 /** How a value becomes one field of a message, and is read again. */
@@ -73,7 +76,7 @@ export interface TxnCommand {
   readonly encoded: Uint8Array;
 }
 
-/** What the command's encoding may add to the keys and values, which have a bound of their own. */
+/** The command's encoding may add this much to the keys and values, which have a limit of their own. */
 const envelopeBytes = 64 * 1024;
 
 const same = <T>(decode: (field: unknown) => T): Codec<T> => ({ encode: (value) => value, decode });
@@ -320,7 +323,7 @@ export const methods = {
   }),
 } as const;
 
-/** What follows code and id in the question. */
+/** Returns the fields of a request that follow its code and ID. */
 export function questionFields<Args extends readonly unknown[]>(of: Method<Args, unknown>, args: Args): unknown[] {
   const fields = of.takes.map((codec: Codec<unknown>, i) => codec.encode(args[i]));
   while (fields.length > 0 && fields.at(-1) === undefined) fields.pop();

@@ -31,8 +31,9 @@ export interface RemoteStoreConfig extends RouteConfig {
   /** Client addresses of the members. The first that is up serves serializable reads. */
   readonly endpoints: readonly Address[];
   /**
-   * Who serves watches. `leader` (default): whoever leads when a watch begins. It sends a change in the turn that commits
-   * it, and followers without watches need no news of their own (docs/adr/0020). `first`: the first endpoint that is up.
+   * The member that serves watches. `leader` (default) is the one that leads when a watch begins: it sends a change in
+   * the turn that commits it, and followers without watches need no news of their own (docs/adr/0020). `first` is the
+   * first endpoint that is up.
    */
   readonly watchAt?: "leader" | "first";
   /** These members alone answer, whoever leads: others that they know of are not looked for. */
@@ -244,7 +245,7 @@ class RemoteStore implements Store {
         }
         const refused = error instanceof StoreError && refusedUntried.has(error.code);
         if (!refused || late) throw error;
-        // Its member knew better than this client: give the news of a new leader a moment to arrive.
+        // The member knew better than this client, so the news of a new leader gets a moment to arrive.
         if (attempt > 0 || this.#linkFor(route) === link) {
           await this.#changeWithin(Math.min(storeLimits.clientRetryMs, deadlineMs - this.#deps.clock.monotonic()));
         }
@@ -316,7 +317,7 @@ class RemoteStore implements Store {
     return leaderId === "" || this.#links.some((link) => link.news?.memberId === leaderId);
   }
 
-  /** Who leads may have been added after this client was told of the members: they are asked for the others. */
+  /** Asks the members for the others, since the leader may have been added after this client was configured. */
   #searchLeader(): void {
     if (this.#only || this.#closed || this.#searching !== null || this.#knowsLeader()) return;
     this.#searching = this.#deps.timers.schedule(storeLimits.clientMembersMs, () => {

@@ -142,7 +142,7 @@ export interface LeaseTimeToLive {
   readonly id: LeaseId;
   /** Whole seconds left; -1: there is no such lease. */
   readonly ttlSeconds: number;
-  /** What it was granted; 0 when there is no such lease. */
+  /** The TTL that the lease was granted; 0 if there is no such lease. */
   readonly grantedTtlSeconds: number;
   /** Attached keys in byte order; empty unless asked for. */
   readonly keys: readonly Uint8Array[];
@@ -212,7 +212,7 @@ export interface StoreStatus {
   readonly commitIndex: number;
   /** Keys, values and bookkeeping of every kept version: what the quota bounds. */
   readonly databaseBytes: number;
-  /** Those, and what is held in files for versions that were compacted away, until the files are given back. */
+  /** The bytes in use, plus those that files hold for compacted versions until the files are released. */
   readonly allocatedBytes: number;
   /** Null: none. */
   readonly quotaBytes: number | null;
@@ -241,7 +241,10 @@ export interface Store {
   status(): Promise<StoreStatus>;
   /** The member that answers gives back what compaction has freed and it still holds, beside its other work. */
   defragment(): Promise<void>;
-  /** Of the member that answers. @param revision 0 or absent: the current one @throws StoreError Compacted, FutureRevision */
+  /**
+   * Returns the hash of the member that answers.
+   * @param revision 0 or absent: the current one @throws StoreError Compacted, FutureRevision
+   */
   hashKv(revision?: number): Promise<HashKvResponse>;
   /** Answers the alarms: all of them for `list`, those that changed otherwise. */
   alarm(request: AlarmRequest): Promise<readonly Alarm[]>;

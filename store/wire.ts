@@ -27,7 +27,8 @@ export class WireError extends Error {
   override readonly name = "WireError";
 }
 
-// Their state is scratch space between calls, like a TextEncoder's. Depth: a transaction may nest 128 times.
+// The codecs' state is scratch space between calls, like a TextEncoder's. The depth allows a transaction to nest 128
+// times.
 const encoder = new Encoder({ maxDepth: 1_000 });
 const decoder = new Decoder();
 

@@ -34,7 +34,7 @@ export interface BackupHeader {
   readonly clusterId: string;
   readonly revision: number;
   readonly savedAtMs: number;
-  /** What whoever saved it wants to find again. */
+  /** A free text of the saver, for whoever restores the file. */
   readonly note: string;
 }
 

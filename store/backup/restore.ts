@@ -27,7 +27,7 @@ export interface RestoredState extends SeedState {
   readonly summary: BackupSummary;
 }
 
-/** What the members of a new cluster begin with. */
+/** The initial state of a new cluster's members. */
 export interface SeedState {
   /** The restored store's revision, and the oldest one that can be watched from. */
   readonly revision: number;

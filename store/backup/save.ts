@@ -5,7 +5,7 @@ import { type BackupHeader, type BackupLease, type BackupSummary, BackupWriter }
 
 /** A compaction may overtake a slow backup; then it begins again at the revision of that moment. */
 const attempts = 3;
-/** Of a lease that ended while its keys were being read: they must end in the restored store too. */
+/** The TTL for a lease that ended while its keys were being read, since they must end in the restored store too. */
 const endedLeaseTtlSeconds = 60;
 
 /**

@@ -18,7 +18,7 @@ import { bumpRevision, type RevisionChooser, type SeedState } from "./restore.ts
 export interface MemberHealth {
   /** Why the member would refuse to start; null: it would not. */
   readonly problem: string | null;
-  /** Its last entry; null: the log cannot be read, or is empty. A log that was rolled back can be read. */
+  /** The member's last entry; null if the log is empty or cannot be read. A log that was rolled back can be read. */
   readonly last: SnapshotPoint | null;
 }
 
@@ -58,7 +58,7 @@ async function readContent(location: LogLocation) {
   return { kvs, leases, revision: mvcc.revision };
 }
 
-/** What a new cluster begins with. @throws StoreError Corrupt, DiskError */
+/** Reads the initial state of a new cluster from a member's log. @throws StoreError Corrupt, DiskError */
 export async function readSurvivor(
   location: LogLocation,
   chooseRevision: RevisionChooser = bumpRevision,

@@ -23,7 +23,7 @@ export function startCompactor({ store, timers, log, intervalMs = etcdLimits.com
   stop(): void;
 } {
   let round = 0;
-  /** What was current a round ago; 0: not known yet, this one only looks. */
+  /** The revision that was current a round ago. While it is 0, a round only reads it. */
   let revision = 0;
   let stopped = false;
   let timer: Timer;

@@ -3,8 +3,8 @@ import { type KeyValue, type LeaseId, type Store, StoreError, type StoreEvent, t
 import { etcdLimits } from "./limits.ts";
 
 /**
- * Who comes first, as etcd's locks and elections settle it: each contender creates a key of its own under the name, bound
- * to its lease; the oldest key wins, and each waits only for the one created before it.
+ * A contender in etcd's locks and elections. Each creates a key of its own under the name, bound to its lease; the
+ * oldest key wins, and each waits only for the one created before it.
  */
 export interface Candidate {
   readonly key: Uint8Array;

@@ -79,7 +79,7 @@ const ofStore: Readonly<Record<StoreErrorCode, EtcdErrorName | null>> = {
   NotSupportedForLearner: "notSupportedForLearner",
 };
 
-/** What the client of the facade gets for an error; anything that is none of ours is a bug and passes. */
+/** Converts an error for the facade's client. An unknown error is a bug, and passes unchanged. */
 export function toEtcd(error: unknown): unknown {
   if (error instanceof StoreError) {
     const name = ofStore[error.code];

@@ -19,7 +19,7 @@ const put = (bench: Bench, key: string, value = "v", more: Input<"PutRequest"> =
 const all = { key: utf8("/registry/"), range_end: prefixEnd(utf8("/registry/")) };
 const keys = (response: Message<"RangeResponse">) => response.kvs.map((each) => fromUtf8(each.key));
 
-/** What a kube-apiserver sends: COMPATIBILITY's table of seven methods. */
+/** These are the requests that a kube-apiserver sends, which use seven methods. */
 const optimisticPut = (key: string, modRevision: number, value: string): Input<"TxnRequest"> => ({
   compare: [{ key: utf8(key), target: 2, result: 0, mod_revision: modRevision }],
   success: [{ request_put: { key: utf8(key), value: utf8(value) } }],

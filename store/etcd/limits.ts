@@ -8,7 +8,9 @@ export const etcdLimits = {
   fragmentBytes: 2 * 1024 ** 2,
   /** A watch that lost its member is tried again after this. */
   watchRetryMs: 50,
-  /** Who asks to be told of a lost leader is told after this: etcd's three election timeouts of a second. */
+  /**
+   * A client that requires a leader is told of its loss after this time: etcd's three election timeouts of a second.
+   */
   leaderlessMs: 3_000,
   /** Keep-alives of one stream that wait for their answer. */
   keepAlivesWaitingMax: 1_024,
@@ -34,6 +36,6 @@ export const etcdLimits = {
   compactionIntervalMs: 300_000,
 } as const;
 
-/** What we say we are: at least 3.5.13, or kube-apiservers ask for no progress (they look at it). */
+/** The etcd version that we announce. Below 3.5.13, kube-apiservers would ask for no progress notifications. */
 export const announcedVersion = "3.6.8";
 export const announcedStorageVersion = "3.6.0";

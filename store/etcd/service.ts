@@ -6,7 +6,7 @@ import { toEtcd } from "./errors.ts";
 import type { Headers } from "./headers.ts";
 import { etcdCodec, type Input, type Message, type MessageName } from "./messages.ts";
 
-/** What every service of the facade works with. */
+/** The dependencies that all services of the facade share. */
 export interface Facade extends Pick<Platform, "clock" | "timers" | "log"> {
   /** The cluster, through whichever member serves. */
   readonly store: Store;

@@ -17,7 +17,7 @@ export async function etcdVersion(): Promise<string | null> {
 
 export interface EtcdMember {
   readonly name: string;
-  /** Of its clients: `http://127.0.0.1:port`. */
+  /** The member's client URL, `http://127.0.0.1:port`. */
   readonly url: string;
   /** Starts its process; again, when the one before has ended, on what is on its disk. */
   spawn(): Deno.ChildProcess;

@@ -6,17 +6,17 @@ interface Lease {
   readonly ttlSeconds: number;
   /** Keys attached, as latin1 texts. */
   readonly keys: Set<string>;
-  /** What a checkpoint said is left of the TTL; 0: all of it. The same on every member. */
+  /** The remaining TTL according to the last checkpoint; 0 means all of it. It is the same on every member. */
   checkpointSeconds: number;
   /** Monotonic milliseconds on the leader; Infinity on the others, which never expire anything. */
   deadlineMs: number;
   /** Monotonic milliseconds at which the clock was last set or its state checkpointed, on the leader. */
   notedMs: number;
-  /** Its revocation was proposed: it can no longer be renewed. */
+  /** Whether the lease's revocation was proposed, so that it can no longer be renewed. */
   expiring: boolean;
 }
 
-/** What is left of a lease's TTL, for every member to know; 0: it has all of it again. */
+/** A lease's remaining TTL, replicated to every member; 0 means that it has all of it again. */
 export interface LeaseCheckpoint {
   readonly id: LeaseId;
   readonly remainingSeconds: number;

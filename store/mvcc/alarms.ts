@@ -9,7 +9,7 @@ export class Alarms {
     return false;
   }
 
-  /** By member, then kind. */
+  /** Lists the alarms, sorted by member and then by kind. */
   list(): Alarm[] {
     return [...this.#active.keys()].sort().flatMap((name) => this.#active.get(name) ?? []);
   }

@@ -1,7 +1,7 @@
 import type { LeaseCheckpoint } from "../lease/lease_table.ts";
 import type { Alarm, AlarmKind, LeaseId, Revision, StoreErrorCode, TxnRequest, TxnResponse } from "../types.ts";
 
-/** What travels through the log. Deterministic: ids are in it, times are not (leases expire by a `leaseRevoke`). */
+/** A command in the log. It is deterministic: it holds IDs but no times, and leases expire by a `leaseRevoke`. */
 export type Command =
   | { readonly kind: "txn"; readonly request: TxnRequest }
   | { readonly kind: "leaseGrant"; readonly id: LeaseId; readonly ttlSeconds: number }

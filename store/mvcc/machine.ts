@@ -16,7 +16,7 @@ export class StoreMachine {
   readonly #hub: WatchHub;
   readonly #decode: (bytes: Uint8Array) => Command;
   readonly #applied: AppliedHook;
-  /** What was decoded before it was proposed, by its bytes: the leader need not do it again. */
+  /** The commands that were proposed here, by their bytes, so that the leader need not decode them again. */
   readonly #decoded = new WeakMap<Uint8Array, Command>();
   #appliedIndex = 0;
 

@@ -21,7 +21,7 @@ import { intervalOf, keyText } from "./interval.ts";
 import { isTombstone, KeyIndex, type KeyRecord, liveAt, tombstone } from "./key_index.ts";
 import { type MemoryOptions, placed, PlacedVersion, resident, valueLength } from "./overflow.ts";
 
-/** What one applied command did: its answer, and the writes in order, all of revision `revision`. */
+/** The effect of one command: its result, and its writes in order, all of revision `revision`. */
 export interface Applied {
   readonly result: CommandResult;
   readonly revision: Revision;

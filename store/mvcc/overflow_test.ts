@@ -169,7 +169,7 @@ Deno.test("a file of old values is given back with its last one; closeGaps() mov
       for (const each of [mvcc, twin]) each.apply({ kind: "compact", revision: next });
     }
     for (const each of [mvcc, twin]) while (each.compactStep(50));
-    // What was compacted meanwhile leaves new ones.
+    // Versions that were compacted meanwhile leave new gaps.
     for (const _ of mvcc.closeGaps());
     assert.equal(mvcc.gapBytes, 0, `seed ${seed}`);
     assert.ok(overflow.open <= open, `${overflow.open} of ${open} files are open`);

@@ -13,9 +13,9 @@ import type { Mvcc } from "./mvcc.ts";
  * one copy of the bytes.
  */
 const magic = 0x33505353;
-/** Of snapshots whose leases have no checkpoints. */
+/** The magic number of snapshots whose leases have no checkpoints. */
 const uncheckpointedMagic = 0x32505353;
-/** Of snapshots with counts before the lists, and the alarms behind. */
+/** The magic number of snapshots with counts before the lists, and the alarms at the end. */
 const countedMagic = 0x31505353;
 const endOfList = 0xffffffff;
 const littleEndian = true;
@@ -140,7 +140,7 @@ export class SettledSnapshot {
 interface Beginning {
   readonly revision: number;
   readonly compactRevision: number;
-  /** By id. */
+  /** The leases, sorted by ID. */
   readonly leases: readonly { readonly id: LeaseId; readonly ttlSeconds: number; readonly checkpointSeconds: number }[];
   readonly alarms: readonly Alarm[];
 }

@@ -32,7 +32,7 @@ export class PeerLink {
   #ageTicks = 0;
   /** Null for a unix socket, whose end the kernel reports. */
   #keepalive: Keepalive | null = null;
-  /** What the peer has answered to the offer; null before that, and for a peer of version 4. */
+  /** The protocol version that the peer has answered; null before that, and for a peer of version 4. */
   #version: number | null = null;
   #waitTicks = 0;
   #backoffTicks = redialTicksMin;

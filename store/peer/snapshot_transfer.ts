@@ -21,7 +21,7 @@ export class SnapshotSender {
   #idleTicks = 0;
   #started = false;
   readonly #isPaced: boolean;
-  /** What was acknowledged at each of the last ticks, the oldest first. */
+  /** The progress that was acknowledged at each of the last ticks, the oldest first. */
   readonly #history: number[] = [];
 
   /** @param isPaced the window follows the link's throughput, as it must between machines */

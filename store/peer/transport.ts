@@ -21,7 +21,7 @@ export interface TransportConfig extends MemberIdentity, RouteConfig {
   readonly tickMs: number;
 }
 
-/** What the transport tells its member, synchronously. */
+/** The callbacks by which the transport informs its member, synchronously. */
 export interface TransportEvents {
   onMessage(message: Message): void;
   onNote(from: MemberId, note: Uint8Array): void;
@@ -41,7 +41,7 @@ export interface TransportEvents {
   /** A peer says that this member's store was replaced by another. */
   onSuperseded(by: MemberId): void;
   wasRemoved(member: MemberId): boolean;
-  /** Who belonged to the cluster at this snapshot. @throws RangeError when the bytes are no snapshot */
+  /** Returns the cluster's members as of this snapshot. @throws RangeError when the bytes are no snapshot */
   configurationIn(snapshot: Uint8Array): Configuration;
   /** Null: it is not there any more. */
   loadSnapshot(point: SnapshotPoint): Promise<Uint8Array | null>;
@@ -54,7 +54,7 @@ interface Peer {
   sender: SnapshotSender | null;
   /** The newest connection the peer dialled. */
   incoming: FrameConnection | null;
-  /** Of that connection, once the peer has sent a keepalive on it. */
+  /** The keepalive state of that connection, once the peer has sent one on it. */
   keepalive: Keepalive | null;
   /** It was removed, and may still hear of it, or is a guest: ticks left. Null for a member. */
   leavingTicks: number | null;
@@ -88,7 +88,7 @@ export class Transport {
     for (const peer of this.#peers.values()) peer.link.tick();
   }
 
-  /** Who the peers are and where, from now on. One that is missing may be talked to for a little longer. */
+  /** Sets the peers and their addresses. A peer that is missing may be talked to for a little longer. */
   setPeers(peers: readonly { readonly id: MemberId; readonly peerAddress: Address }[]): void {
     for (const { id, peerAddress } of peers) {
       const known = this.#peers.get(id);
@@ -281,8 +281,9 @@ export class Transport {
   }
 
   /**
-   * Who was away while members were added knows none of them, and one of them may lead: only from it can it hear who they
-   * are (paper §6; etcd's rafthttp calls them remotes). @return null when there are too many, or it cannot be answered
+   * Accepts an unknown peer as a guest. A member that was away while others were added knows none of them, and can
+   * learn of them only from the leader, which may be one of them (paper §6; etcd's rafthttp calls them remotes).
+   * @return null when there are too many, or it cannot be answered
    */
   #host(id: MemberId, address: Address): Peer | null {
     const guests = [...this.#peers.values()].filter((peer) => peer.leavingTicks !== null).length;
@@ -365,7 +366,10 @@ export class Transport {
   }
 }
 
-/** Of one leader, in one turn: entries are equal when they are the same objects, and with both ends all in between are. */
+/**
+ * Compares two messages of one leader in one turn. Entries are equal if they are the same objects, and if both ends
+ * are, all in between are.
+ */
 function saysTheSame(a: AppendMessage, b: AppendMessage): boolean {
   return a.term === b.term && a.prevIndex === b.prevIndex && a.prevTerm === b.prevTerm && a.commit === b.commit &&
     a.entries.length === b.entries.length && a.entries[0] === b.entries[0] && a.entries.at(-1) === b.entries.at(-1);

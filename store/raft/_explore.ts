@@ -24,7 +24,7 @@ export class SafetyChecker {
   readonly #leaders = new Map<number, string>();
   readonly #applied: string[] = [];
   readonly #terms = new Map<string, number>();
-  /** Of each leader of a term: what it knew to be committed. */
+  /** The commit index of each leader of a term. */
   readonly #commits = new Map<string, number>();
   /** Reads asked for and not answered: what somebody knew to be committed at that moment. */
   readonly #reads = new Map<number, number>();
@@ -57,7 +57,10 @@ export class SafetyChecker {
     }
   }
 
-  /** What a core is about to hand out as committed. Its configuration is still the one that this was decided in. */
+  /**
+   * Checks the entries that a core is about to hand out as committed, while it still has the configuration that
+   * committed them.
+   */
   beforeReady(cluster: TestCluster, id: string): void {
     const { raft } = cluster.member(id);
     const { role, term, committed, configuration } = raft.status();
@@ -66,7 +69,7 @@ export class SafetyChecker {
     const known = this.#commits.get(`${id}@${term}`);
     this.#commits.set(`${id}@${term}`, committed);
     if (known === undefined || committed <= known) return;
-    // What a later leader could undo shows seldom; that it was committed by too little shows at once.
+    // A later leader seldom undoes an entry, but a commit without a quorum shows at once.
     equal(raft.termAt(committed), term, `${id} commits an older term's entry by counting (§5.4.2)`);
     for (const half of [configuration.voters, configuration.outgoing]) {
       const holders = half.filter((voter) => {
@@ -121,7 +124,7 @@ class LogMatching {
   }
 }
 
-/** What a run may be made of. */
+/** The parameters of a random run. */
 export interface Exploration {
   readonly seed: number;
   /** Voters at the start. */

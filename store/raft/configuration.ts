@@ -59,14 +59,14 @@ function difference(before: readonly MemberId[], after: readonly MemberId[]): nu
   return gone + after.filter((id) => !before.includes(id)).length;
 }
 
-/** What a joint configuration leads to. */
+/** Returns the configuration that follows a joint one. */
 export function afterLeaving({ voters, learners, learnersNext }: Configuration): Configuration {
   return { voters, outgoing: [], learners: [...learners, ...learnersNext], learnersNext: [] };
 }
 
 /**
- * What an entry of kind `config` says: the whole configuration, not the step to it, so that a member needs none of the
- * entries before. `context` is the proposer's: the core carries it and does not look at it.
+ * Encodes an entry of kind `config`. It holds the whole configuration and not a step, so that a member needs none of
+ * the entries before. The core carries the proposer's `context` without looking at it.
  */
 export function encodeConfiguration(configuration: Configuration, context: Uint8Array): Uint8Array<ArrayBuffer> {
   const writer = new ByteWriter();

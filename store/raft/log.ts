@@ -154,7 +154,7 @@ export class RaftLog {
     this.#push(entry);
   }
 
-  /** Its bytes come out of a frame with many others, and outlive it. */
+  /** Copies the entry's bytes, which come in a frame with many others and outlive it. */
   #pushCopy({ index, term, kind, data }: Entry): void {
     this.#push({ index, term, kind, data: this.#pool.copy(data) });
   }
@@ -164,7 +164,7 @@ export class RaftLog {
     this.#recentBytes += entry.data.length;
   }
 
-  /** What nobody is expected to read again leaves memory. */
+  /** Moves the entries that nobody is expected to read again out of memory. */
   #settle(): void {
     if (this.#memory === null) return;
     const { overflow, residentBytes } = this.#memory;

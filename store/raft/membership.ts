@@ -74,7 +74,7 @@ export function adopt(state: RaftState, next: Configuration): void {
   commitByCounting(state); // fewer may be enough now
 }
 
-/** Whoever leads when a joint configuration is in force sees to its end (thesis §4.3). */
+/** The leader completes a joint configuration that is in force (thesis §4.3). */
 export function leaveJointIfDue(state: RaftState): void {
   const { configuration, pendingChange, log } = state;
   if (!isJoint(configuration) || pendingChange > log.handed || !ownTermCommitted(state)) return;

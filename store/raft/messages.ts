@@ -1,4 +1,4 @@
-/** What goes into the core and what comes out of it. Counters are safe integers; terms and indexes start at 1. */
+/** This module defines the core's inputs and outputs. Counters are safe integers; terms and indexes start at 1. */
 
 export type MemberId = string;
 export type Term = number;
@@ -143,7 +143,7 @@ export interface ReadState {
 }
 
 /**
- * What must become durable, all or nothing, before `messages` leave. One at a time: the next comes after
+ * The state that must become durable, all or nothing, before `messages` leave. The next save comes only after
  * {@linkcode Raft.advance}.
  */
 export interface Save {
@@ -169,8 +169,8 @@ export interface Ready {
 }
 
 /**
- * Who belongs to the cluster (thesis §4). Outside a joint change `outgoing` is empty; inside one, every decision needs a
- * majority of `voters` and one of `outgoing` (§4.3). Lists keep their order: it is the same on every member.
+ * The cluster's members (thesis §4). Outside a joint change `outgoing` is empty; inside one, every decision needs a
+ * majority of `voters` and one of `outgoing` (§4.3). Lists have the same order on every member.
  */
 export interface Configuration {
   readonly voters: readonly MemberId[];

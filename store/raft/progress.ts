@@ -4,7 +4,7 @@ import type { LogIndex } from "./messages.ts";
 import { ElectionTimer } from "./election_timer.ts";
 
 /**
- * What a leader knows of one follower.
+ * A leader's record of one follower's progress.
  *
  *     probe --accepted--> replicate --refused, unreachable--> probe
  *     probe --entries compacted--> snapshot --sent or failed--> probe

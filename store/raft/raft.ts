@@ -18,7 +18,7 @@ import { step } from "./step.ts";
 import { tick } from "./tick.ts";
 import type { ProposeChangeResult, ProposeResult, RaftConfig, RaftStatus } from "./types.ts";
 
-/** What the shell uses; tests wrap it. */
+/** The interface that the shell uses, and that tests wrap. */
 export type RaftCore = Pick<Raft, keyof Raft>;
 
 /**
@@ -152,7 +152,10 @@ export class Raft {
 
   // ---- outputs ------------------------------------------------------------------------------------------------
 
-  /** What must happen now. Call it after any input, as often as you like; `committed` counts as applied by the next. */
+  /**
+   * Returns the effects that are due. Call it after any input, as often as you like; `committed` counts as applied by
+   * the next call.
+   */
   ready(): Ready {
     return ready(this.#state);
   }

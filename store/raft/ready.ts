@@ -9,7 +9,10 @@ import { answerReads, openReadRound } from "./reads.ts";
 import { markCommitUnsent, sendAppends } from "./replication.ts";
 import type { RaftState } from "./state.ts";
 
-/** What goes out: messages, entries to apply, and what must be durable before promises leave. */
+/**
+ * This module collects the core's output: messages, entries to apply, and the state that must be durable before
+ * promises leave.
+ */
 
 /** Most calls bring nothing of most kinds. */
 const nothing: readonly never[] = [];

@@ -2,7 +2,9 @@ import { invariant } from "../../base/assert.ts";
 import type { MemberId, Term } from "./messages.ts";
 import type { RaftState } from "./state.ts";
 
-/** What every change of role has in common. How one becomes candidate or leader: campaign.ts. */
+/**
+ * This module has the steps that every change of role shares. campaign.ts has those of becoming candidate or leader.
+ */
 
 export function becomeFollower(state: RaftState, term: Term, leader: MemberId | null): void {
   reset(state, term);

@@ -31,13 +31,13 @@ export class RaftState {
   /** The newest snapshot on this disk: what a follower gets that is too far behind. */
   snapshot: SnapshotPoint;
 
-  // Who belongs to the cluster: membership.ts
+  // These fields hold the cluster's members; see membership.ts.
   /** In force: that of the last change that was handed out. */
   configuration: Configuration;
   /** Everyone else in it. */
   peers: readonly MemberId[];
 
-  // Of every role
+  // These fields exist in every role.
   role: Role = "follower";
   term: Term;
   vote: MemberId | null;
@@ -58,13 +58,13 @@ export class RaftState {
   soonTicks: number | null = null;
   /** Campaigns left that come early: a member that has just started asks soon whether there is a leader. */
   earlyCampaigns = earlyCampaigns;
-  /** Who was connected to since the start. */
+  /** The peers that have been connected since the start. */
   readonly reached = new Set<MemberId>();
   /** The connection to the leader ended, and no leader was heard since. */
   lostLeader = false;
   /** Asked for while we still heard the leader: its asker may only have noticed the leader's end before us. */
   earlyPreVote: VoteMessage | null = null;
-  /** What the others answered to this campaign. */
+  /** The other members' votes in this campaign. */
   readonly votes = new Map<MemberId, boolean>();
 
   // Leader: replication.ts, leader_log.ts, membership.ts, reads.ts, handover.ts
@@ -82,7 +82,7 @@ export class RaftState {
   /** Ticks since a handover began. */
   handoverTicks = 0;
 
-  // What goes out: ready.ts
+  // These fields hold the output; see ready.ts.
   messages: Message[] = [];
   /** Messages that promise something: they leave with the next save. */
   promises: Message[] = [];

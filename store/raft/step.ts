@@ -11,7 +11,8 @@ import { refusePreVote, stepVote } from "./voting.ts";
 /** Takes a peer's message: first what its term means (paper §5.1), then to whom it goes. */
 export function step(state: RaftState, message: Message): void {
   if (message.to !== state.config.id || message.from === state.config.id) return;
-  // Who leads or asks for votes may belong to a configuration that has not come here yet (paper §6); others must be known.
+  // A leader or candidate may belong to a configuration that has not arrived here yet (paper §6). Other senders must be
+  // known.
   if (!state.peers.includes(message.from) && !speaksToStrangers(message)) return;
   switch (message.kind) { // reads carry no claim about terms: the answer holds whatever our term became meanwhile
     case "readIndex":

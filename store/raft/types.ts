@@ -36,7 +36,10 @@ export interface RaftConfig {
   readonly memory?: LogMemory;
   /** Only tests set it. */
   readonly without?: RaftRule;
-  /** What the disk held. `entries` follow `snapshot`; `configuration` is that of the snapshot, or the first one ever. */
+  /**
+   * The state read from the disk. `entries` follow `snapshot`; `configuration` is that of the snapshot, or the first
+   * one ever.
+   */
   readonly restored: {
     readonly hardState: HardState;
     readonly snapshot: SnapshotPoint;

@@ -4,7 +4,7 @@ import type { RaftStatus } from "../raft/mod.ts";
 import type { Requests } from "./requests.ts";
 import { input, type ReplicaState } from "./state.ts";
 
-/** Who leads: noticing that it changed, telling who wants to know, and handing it over. */
+/** Notices a change of leaders, notifies listeners, and hands leadership over. */
 export class Leadership<R> {
   readonly #state: ReplicaState;
   readonly #requests: Requests<R>;

@@ -20,11 +20,11 @@ export class MemberTable {
   readonly #id: string;
   readonly #config: ReplicaConfig;
   readonly #directory: Directory;
-  /** What this process was started with; it holds until the log says that the member has moved since. */
+  /** The addresses that this process was started with. Each holds until the log says that the member has moved. */
   readonly #given: Map<string, MemberAddresses>;
   /** The log ended here when this process started. */
   readonly #restoredIndex: number;
-  /** Of a snapshot that does not say: written before members could change. */
+  /** The configuration assumed for a snapshot that has none, because it was written before members could change. */
   readonly #first: Configuration;
   /** This member was removed: the tick at which it stops. Until then it votes for those who stay. */
   #leavingTick: number | null = null;
@@ -72,7 +72,7 @@ export class MemberTable {
     return this.#leavingTick !== null && tick >= this.#leavingTick;
   }
 
-  /** Who belonged to the cluster at this snapshot. @throws RangeError */
+  /** Returns the cluster's members as of this snapshot. @throws RangeError */
   configurationIn(snapshot: Uint8Array): Configuration {
     return configurationIn(snapshot, this.#first);
   }

@@ -11,7 +11,7 @@ import type { OwnSnapshots } from "./snapshots.ts";
 import type { ReplicaState } from "./state.ts";
 import type { Machine } from "./types.ts";
 
-/** What the loop hands its work to. */
+/** The parts to which the loop hands its work. */
 export interface ReadyLoopParts<R> {
   readonly machine: Machine<R>;
   readonly requests: Requests<R>;
@@ -32,7 +32,7 @@ export class ReadyLoop<R> {
   #wakePending = false;
   /** More is committed than was applied in this turn. */
   #backlog = false;
-  /** Of the save under way. */
+  /** The ticks that the current save has taken; null if none is under way. */
   #savingTicks: number | null = null;
 
   constructor(state: ReplicaState, { machine, requests, applier, leadership, snapshots }: ReadyLoopParts<R>) {

@@ -21,7 +21,7 @@ import { OwnSnapshots } from "./snapshots.ts";
 import { input, type ReplicaState } from "./state.ts";
 import type { Machine, Replica, ReplicaConfig, ReplicaDeps, ReplicaStatus, ReplicaTesting } from "./types.ts";
 
-/** What a healthy cluster sends. Any other message ends a rest. */
+/** A healthy cluster sends only these messages. Any other ends a rest. */
 const routineMessages: ReadonlySet<Message["kind"]> = new Set(
   ["append", "appendAccepted", "commit", "heartbeat", "heartbeatAnswer", "readIndex", "readIndexAnswer"] as const,
 );
@@ -191,7 +191,7 @@ class RunningReplica<R> implements Replica<R> {
     else if (message.from === raft.status().leader) this.#pace.heardLeader();
   }
 
-  /** Whatever happens to a connection ends a rest. */
+  /** Every change of a connection ends a rest. */
   #connectionChanged(tellCore: () => void): void {
     input(this.#state, () => {
       tellCore();

@@ -5,10 +5,10 @@ import { maxCommandBytes, maxWaitingReads } from "./limits.ts";
 import type { ReplicaState } from "./state.ts";
 import { ProposalWaiters, ReadWaiters } from "./waiters.ts";
 
-/** What a waiting change of members is answered with. */
+/** A waiting membership change resolves with this value. */
 export const changed = Symbol("changed");
 
-/** What callers want of the log: commands, changes of members, reads. Each waits here for its outcome. */
+/** The callers' pending commands, membership changes and reads. Each waits here for its outcome. */
 export class Requests<R> {
   readonly proposals = new ProposalWaiters<R | typeof changed>();
   readonly reads = new ReadWaiters();

@@ -151,7 +151,7 @@ export class OwnSnapshots<R> {
   }
 
   /**
-   * What is applied may be ahead of this disk, but a snapshot's mark must find the entries before it in the log.
+   * The applied state may be ahead of this disk, but a snapshot's mark must find the entries before it in the log.
    * @return false when the member has stopped
    */
   async #stableUpTo(index: number): Promise<boolean> {

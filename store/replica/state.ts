@@ -4,7 +4,7 @@ import type { Storage } from "../wal/open.ts";
 import type { MemberTable } from "./member_table.ts";
 import type { FailpointName, ReplicaConfig, ReplicaDeps, ReplicaRule } from "./types.ts";
 
-/** What the parts of one replica share: what it is made of, how far it has come, and how to act on the whole of it. */
+/** The state that the parts of one replica share: its components, its progress, and operations on the whole. */
 export interface ReplicaState {
   readonly config: ReplicaConfig;
   readonly deps: ReplicaDeps;
@@ -19,7 +19,7 @@ export interface ReplicaState {
 
   /** Once stopped, nothing goes in or out any more: whoever comes back from waiting looks here. */
   phase: "running" | "stopping" | "stopped";
-  /** Of this process's time. */
+  /** The number of ticks in this process's life. */
   tick: number;
   /** The newest entry that the machine has applied, alone or by a snapshot. */
   appliedIndex: number;

@@ -115,7 +115,7 @@ export interface Replica<R> {
    * @throws StoreError as `propose`, and InvalidArgument for changes that leave no voter
    */
   change(changes: readonly ConfigurationChange[], context: Uint8Array): Promise<void>;
-  /** Who belongs to the cluster, as far as this member has applied the log. */
+  /** Returns the cluster's members, as far as this member has applied the log. */
   members(): readonly ClusterMember[];
   /** This member can talk to the other one. */
   connected(member: string): boolean;

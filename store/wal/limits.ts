@@ -1,6 +1,9 @@
 /** Bytes of one log segment, preallocated with zeros so that a sync changes no file size. A larger frame gets its own. */
 export const segmentBytes = 16 * 1024 * 1024;
-/** Of a new log's first segment: a cluster's first start waits for three of them on one disk. */
+/**
+ * The size of a new log's first segment. It is small, because a cluster's first start waits for three of them on one
+ * disk.
+ */
 export const firstSegmentBytes = 512 * 1024;
 /** Segments kept to be written again once no snapshot needs them; more where the log between two snapshots was longer. */
 export const recycledMax = 6;

@@ -30,7 +30,7 @@ export interface Storage {
     /** Contiguous, behind the snapshot. */
     readonly entries: readonly Entry[];
   };
-  /** Of the time before any entry; null when the log no longer reaches back so far. */
+  /** The configuration before any entry; null if the log no longer reaches back so far. */
   readonly firstConfiguration: Configuration | null;
   /** Bytes of a torn write that were cut off. */
   readonly tornBytes: number;
@@ -72,7 +72,10 @@ export async function openStorage(options: WalOptions, watermark = 0): Promise<S
   return { wal, snapshots, restored: snapshot, firstConfiguration: replay.configuration, tornBytes };
 }
 
-/** What `openStorage` would restore, without changing anything; null without a log. @throws StoreError Corrupt */
+/**
+ * Reads the state that `openStorage` would restore, without changing anything. Returns null without a log.
+ * @throws StoreError Corrupt
+ */
 export async function readStorage(
   location: LogLocation,
 ): Promise<{ readonly restored: Storage["restored"]; readonly lastFrame: number } | null> {

@@ -7,7 +7,7 @@ import type { WalRecord } from "./codec.ts";
  */
 export class LogReplay {
   hardState: HardState = { term: 0, vote: null, commit: 0 };
-  /** Of the time before any entry; null once the segment that said so is gone. */
+  /** The configuration before any entry; null once the segment that recorded it is gone. */
   configuration: Configuration | null = null;
   /** Snapshots that were complete when their mark was written. */
   readonly marks: SnapshotPoint[] = [];
@@ -19,7 +19,7 @@ export class LogReplay {
   #first: LogIndex | null = null;
   /** The snapshot that last replaced the whole log: nothing up to it is ever replaced again. */
   #floor: LogIndex = 0;
-  /** What is wrong with the log, if something is. */
+  /** The problem with the log, if there is one. */
   problem: string | null = null;
 
   get lastIndex(): LogIndex {

@@ -15,7 +15,7 @@ export interface Segment {
   bytes: number;
 }
 
-/** What the next segment is made of: a file under a temporary name. */
+/** A file under a temporary name, which becomes the next segment. */
 interface Spare {
   readonly file: DiskFile;
   readonly path: string;
@@ -38,7 +38,7 @@ export interface WalPosition {
   /** The last segment, open, good up to `offset`. */
   readonly file: DiskFile;
   readonly offset: number;
-  /** What is laid out; beyond it the next segment begins. */
+  /** The segment's preallocated size. Beyond it the next segment begins. */
   readonly capacity: number;
   readonly chain: ChainPoint;
   readonly hardState: HardState;

@@ -8,8 +8,8 @@ export interface Group<T> {
 }
 
 /**
- * Who wants an event of a key. Single keys are a map lookup; prefixes one lookup for each *length* of prefix in use (a
- * cluster's watches use a few dozen); only intervals that are neither are looked through one by one.
+ * Finds the watchers of a key. Single keys take a map lookup, and prefixes one lookup for each *length* of prefix in
+ * use (a cluster's watches use a few dozen). Only intervals that are neither are checked one by one.
  */
 export class Groups<T> {
   readonly #singles = new Map<string, Group<T>>();
