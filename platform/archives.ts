@@ -1,4 +1,4 @@
-/** What archives are made of: hashes, compression, and files with all that a disk keeps of them. */
+/** This module defines the effects that archives need: hashes, compression, and files with all their metadata. */
 
 export interface Hash {
   update(bytes: Uint8Array): void;

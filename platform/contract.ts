@@ -11,7 +11,7 @@ import {
   type WebSocketChannel,
 } from "./mod.ts";
 
-/** What a case gets: two processes of one world, and a directory that is its own. */
+/** The environment of a contract case: two processes of one world, and a directory of its own. */
 export interface ContractWorld {
   readonly a: Platform;
   readonly b: Platform;

@@ -12,7 +12,7 @@ export interface LogOptions {
   readonly sink: (line: string) => void;
 }
 
-/** What JSON cannot say is said in words: an error as its stack, a bigint as its digits. */
+/** Converts the values that JSON lacks: an error to its stack, and a bigint to its digits. */
 function plain(_key: string, value: unknown): unknown {
   if (value instanceof Error) {
     const text = value.stack ?? String(value);

@@ -90,7 +90,7 @@ export interface Scratch {
 
 export type FileKind = "file" | "directory" | "link" | "socket" | "pipe" | "characterDevice" | "blockDevice";
 
-/** What lies at a name. */
+/** The metadata of a file. */
 export interface FileInfo {
   readonly kind: FileKind;
   readonly size: number;
@@ -110,7 +110,7 @@ export interface DiskWatch {
   close(): void;
 }
 
-/** Of the file system that a path lies on. */
+/** The size and free space of the file system that a path lies on. */
 export interface DiskSpace {
   readonly totalBytes: number;
   /** For programs without special rights. */
@@ -135,7 +135,7 @@ export interface Disk {
   mkdir(path: string): Promise<void>;
   /** Names (not paths) in `path`, sorted by code unit. */
   list(path: string): Promise<string[]>;
-  /** Those of directories alone. */
+  /** Lists only the subdirectories. */
   directories(path: string): Promise<string[]>;
   stat(path: string): Promise<{ size: number; isDirectory: boolean } | null>;
   /** As `stat`, of the name itself: a symbolic link is not followed. */
@@ -151,7 +151,7 @@ export interface Disk {
   pinned<T>(path: string, use: (path: string) => Promise<T>): Promise<T>;
   /** Makes a symbolic link; what it names need not be there. */
   link(target: string, path: string): Promise<void>;
-  /** What a symbolic link says. */
+  /** Returns the target of a symbolic link. */
   readLink(path: string): Promise<string>;
   space(path: string): Promise<DiskSpace>;
   syncDirectory(path: string): Promise<void>;
@@ -242,7 +242,7 @@ export interface Histogram {
   with(labels: Readonly<Record<string, string>>): Pick<Histogram, "observe">;
 }
 
-/** What {@linkcode Metrics.text} is. */
+/** The content type of {@linkcode Metrics.text}. */
 export const metricsContentType = "text/plain; version=0.0.4; charset=utf-8";
 
 /** Prometheus metrics. Asking twice for one name gives the same metric. */
@@ -270,7 +270,7 @@ export interface Platform {
   readonly metrics: Metrics;
 }
 
-/** What every component's factory returns. */
+/** A running component, as every component's factory returns it. */
 export interface Component {
   /** Resolves when the component serves; rejects when it cannot start. */
   readonly ready: Promise<void>;

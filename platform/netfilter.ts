@@ -5,7 +5,7 @@ export interface NetfilterSocket {
    * the first exchange. False: another has it.
    */
   claim(number: number): boolean;
-  /** Of one exchange. Ordinary users are bound by `net.core.wmem_max`. */
+  /** The largest size of one exchange. Ordinary users are bound by `net.core.wmem_max`. */
   readonly maxBytes: number;
   /** Sends messages, and returns all that is answered. */
   exchange(messages: Uint8Array): Uint8Array;

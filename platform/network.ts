@@ -1,6 +1,6 @@
 /** The network as interfaces: frames, HTTP, byte streams and datagrams. */
 
-/** Who the other end proved to be: the subject of a verified client certificate. */
+/** The subject of a verified client certificate. */
 export interface PeerIdentity {
   readonly commonName: string;
   readonly organizations: readonly string[];
@@ -131,7 +131,7 @@ export interface UpgradeAnswer {
   readonly headers: Headers;
   /** The bytes after a 101; null for every other status. */
   readonly connection: ByteConnection | null;
-  /** What a refusal says: its first bytes. */
+  /** The first bytes of a refusal's body. */
   readonly text: string;
 }
 
@@ -148,7 +148,7 @@ export interface HttpClient {
   close(): void;
 }
 
-/** Whom to reach, and whom to trust, of a server that the cluster's users name. */
+/** The address and the trusted CA of a server that the cluster's users name. */
 export interface HttpsTarget {
   readonly url: string;
   /** The roots to trust, PEM; absent: the system's. */
@@ -175,7 +175,7 @@ export interface HttpsCall extends HttpsTarget {
    */
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly body: Uint8Array | null;
-  /** Who the caller is, PEM. */
+  /** The caller's certificate and key, in PEM. */
   readonly identity?: { readonly cert: string; readonly key: string };
   /** True: any certificate will do. */
   readonly insecure?: boolean;
@@ -264,7 +264,7 @@ export interface DatagramSocket {
   readonly address: DatagramAddress;
   /** Takes a copy. A datagram that is too long (65,507 bytes fit) or finds the queue full is dropped, as by a network. */
   send(datagram: Uint8Array, to: DatagramAddress): void;
-  /** What was sent before may be lost. Nothing is received afterwards. */
+  /** Closes the socket. Datagrams that were sent before may be lost, and nothing is received afterwards. */
   close(): Promise<void>;
 }
 

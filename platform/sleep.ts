@@ -1,6 +1,6 @@
 import type { Timers } from "./mod.ts";
 
-/** What every implementation of {@linkcode Timers} makes of its own `schedule`. */
+/** Builds the `sleep` of every implementation of {@linkcode Timers} from its own `schedule`. */
 export function sleepBy(schedule: Timers["schedule"]): Timers["sleep"] {
   return (delayMs, signal) =>
     new Promise((resolve, reject) => {

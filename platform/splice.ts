@@ -1,7 +1,7 @@
 import type { ByteConnection } from "./network.ts";
 
 export interface SpliceOptions {
-  /** Of each direction, allocated while it is in use. */
+  /** The buffer size of each direction. A buffer is allocated only while it is in use. */
   readonly bufferBytes: number;
   /**
    * `both`: one side may finish sending and still receive. `either`: whoever ends first ends all, as proxies of upgraded

@@ -2,7 +2,7 @@ import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
 import { concatBytes, fromUtf8, toLatin1, utf8 } from "../base/bytes.ts";
 import type { Archives, FileAttributes } from "./archives.ts";
 
-/** What both worlds' archives keep; run as root, they keep owners and devices too. */
+/** A case that the real and the simulated archives must both pass. Run as root, they keep owners and devices too. */
 export interface ArchivesCase {
   readonly name: string;
   /** @param directory is there, empty */

@@ -2,7 +2,7 @@ import type { Address, ByteConnection, StreamListener } from "./network.ts";
 import type { KeyPair } from "./x509.ts";
 
 export interface TlsListenOptions {
-  /** By preference. */
+  /** The ALPN protocols, in order of preference. */
   readonly alpn: readonly string[];
   /** Asked at every handshake, with the name in lower case or "". Undefined: the handshake fails. */
   readonly certificateFor: (serverName: string) => KeyPair | undefined;
@@ -17,6 +17,9 @@ export interface TlsStreams {
   ): Promise<StreamListener>;
   /** Any certificate will do. @throws NetworkError, or the signal's reason */
   dialUnverified(address: Address, options: { alpn: string; signal: AbortSignal }): Promise<ByteConnection>;
-  /** Its DNS names, and its end in milliseconds since 1970. @throws Error that says why a server cannot use it */
+  /**
+   * Returns a certificate's DNS names, and its end in milliseconds since 1970.
+   * @throws Error that says why a server cannot use it
+   */
   inspect(pair: KeyPair): { names: string[]; notAfter: number };
 }

@@ -1,4 +1,4 @@
-/** What a PKCS#10 request asks for, once its signature was found good. */
+/** The content of a PKCS#10 request whose signature has been verified. */
 export interface CertificateRequest {
   readonly commonName: string;
   readonly organizations: readonly string[];

@@ -8,7 +8,7 @@ export interface PollOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What a check returns while its condition does not hold. Any other value, such as 0 or "", ends the wait. */
+/** A check returns one of these values while its condition does not hold. Any other, such as 0 or "", ends the wait. */
 type Pending = false | null | undefined;
 
 export class PollTimeoutError extends Error {

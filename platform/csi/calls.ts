@@ -24,7 +24,7 @@ export type CsiHandlers = {
 };
 
 const codec = protobufCodec(schema);
-/** What a driver may take to work on a volume (the kubelet's bound upstream), and to say what it is. */
+/** The time limits of a driver: for work on a volume (as upstream's kubelet), and for describing itself. */
 const operationMs = 120_000;
 const questionMs = 10_000;
 

@@ -121,7 +121,7 @@ export const schema = {
   },
 } as const;
 
-/** Of each call: its service, its request and its answer. */
+/** The service, the request type and the response type of each call. */
 export const methods = {
   GetInfo: ["pluginregistration.Registration", "Empty", "PluginInfo"],
   NotifyRegistrationStatus: ["pluginregistration.Registration", "RegistrationStatus", "Empty"],

@@ -2,7 +2,10 @@ import { digestOf } from "../sha256.ts";
 
 export { digestOf };
 
-/** Of a VolumeAttachment. A kubelet may not list them, so it must arrive at the same name as the controller. */
+/**
+ * Returns the name of a VolumeAttachment. A kubelet may not list them, so it must compute the same name as the
+ * controller.
+ */
 export function attachmentName(
   volume: { readonly driver: string; readonly volumeHandle: string },
   node: string,

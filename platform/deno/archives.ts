@@ -8,7 +8,7 @@ import { zstdFrames } from "./zstd_frames.ts";
 /** Larger steps spend less on the way between zlib and us: 0.8 s for 275 MB, where 16 KB take twice as long. */
 const chunkSize = 256 * 1024;
 
-/** What `through` makes of `bytes`; its errors, and theirs, end the loop over it. */
+/** Pipes `bytes` through a transform. An error of either ends the iteration. */
 function piped(bytes: AsyncIterable<Uint8Array>, through: Transform): AsyncIterable<Uint8Array> {
   pipeline(Readable.from(bytes), through, () => {});
   return through;

@@ -4,7 +4,7 @@ import { maxChainLength } from "../limits.ts";
 import { NetworkError, type PeerIdentity } from "../mod.ts";
 import { peerOf } from "./tls_server.ts";
 
-/** Whom a verified client certificate stands for, by the authority that signed it: at most one is not null. */
+/** The identity of a verified client certificate, by the CA that signed it. At most one field is not null. */
 export interface Identified {
   readonly peer: PeerIdentity | null;
   readonly proxyPeer: PeerIdentity | null;

@@ -20,7 +20,7 @@ export async function dialFrom(localAddress: string, address: Address, signal?: 
   }
   const flow = { stop: () => void socket.pause(), start: () => void socket.resume() };
   const connection = new TlsBytes(socket, flow, emptyBytes);
-  // Whoever closes during a write has given up on the other end.
+  // A caller that closes during a write has given up on the other end.
   connection.close = () => void (socket.writableLength > 0 ? socket.destroy() : socket.destroySoon());
   return connection;
 }

@@ -17,7 +17,7 @@ function socketOf(socket: Socket): DatagramSocket {
     send(datagram, to) {
       if (closed !== null || queued >= maxQueuedDatagrams || datagram.length > maxDatagramBytes) return;
       queued++;
-      // Whatever goes wrong on the way is a loss, which is UDP's to have.
+      // A failed send counts as a lost datagram, which UDP allows.
       socket.send(datagram.slice(), to.port, to.host, () => void queued--);
     },
     close() {

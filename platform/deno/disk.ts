@@ -22,9 +22,9 @@ const directWriteBytes = 256 * 1024;
  */
 const directSyncBytes = 256 * 1024;
 /**
- * What a scratch file has held for so long is sent to the disk, one file after the other. Left to the kernel, all that the
- * last half minute left goes at once, and every sync waits behind it: 240 ms were seen (docs/adr/0032). Most of what is
- * written to a scratch file under load is needed for a shorter time, and so never sent.
+ * Data that a scratch file has held for this long is flushed to the disk, one file after the other. Left to the kernel,
+ * the writes of half a minute go at once, and every sync waits behind them for up to 240 ms (docs/adr/0032). Under load
+ * most data in a scratch file is needed for a shorter time, and so is never flushed.
  */
 const scratchRestMs = 8_000;
 /** The last close of a file without a name frees its blocks, in up to 40 ms. A larger one is emptied on another thread first. */

@@ -76,9 +76,9 @@ function failure(libc: Libc, doing: string, path: string): DiskError {
 
 interface OpenDirectory {
   readonly root: number;
-  /** Its path for the calls that take no descriptor. */
+  /** The directory's path for the calls that take no descriptor. */
   readonly base: string;
-  /** Its path in messages. */
+  /** The directory's path in messages. */
   readonly shown: string;
 }
 
@@ -116,7 +116,7 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
     if (libc.unlinkat(root, relative(path), removeDirectory) !== 0) fail("remove", path);
   }
 
-  /** By the kernel's own call: Deno reads names in UTF-8 alone. */
+  /** Lists a directory by the kernel's own call, because Deno reads only names in UTF-8. */
   function list(path: string): string[] {
     const descriptor = libc.openat(root, relative(path), readOnly, 0);
     if (descriptor < 0) fail("open", path);
@@ -241,7 +241,7 @@ function treeFile(libc: Libc, descriptor: number, fail: (doing: string) => never
   };
 }
 
-/** Of the kernel's `struct statx`. */
+/** Decodes the kernel's `struct statx`. */
 function entryOf(buffer: Uint8Array<ArrayBuffer>): TreeEntry {
   const view = new DataView(buffer.buffer);
   const mode = view.getUint16(28, true);

@@ -1,7 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import { WireFrameConnection } from "./frame_connection.ts";
 
-/** What reaches the wire of a connection that `use` is given in a microtask, as the lengths of the writes. */
+/** Returns the lengths of the writes that reach the wire when `use` is given a connection in a microtask. */
 async function writesOf(use: (connection: WireFrameConnection) => Promise<void> | void): Promise<number[]> {
   const writes: number[] = [];
   const write = async (bytes: Uint8Array) => void writes.push(bytes.length);

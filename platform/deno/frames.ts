@@ -106,7 +106,7 @@ async function listenUnix(path: string): Promise<Deno.UnixListener> {
   }
 }
 
-/** What has been accepted and is still open, so that closing the listener closes it. */
+/** The accepted connections that are still open, so that closing the listener closes them. */
 class Accepted {
   readonly #open = new Set<FrameConnection>();
 

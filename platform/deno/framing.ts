@@ -2,7 +2,7 @@ import { brief } from "../../base/byte_pool.ts";
 import { NetworkError } from "../mod.ts";
 
 const headerBytes = 4;
-/** What a connection keeps for packing: little while it is idle, and no more than this once it was busy. */
+/** The size of a connection's packing buffer: small while it is idle, and bounded once it has been busy. */
 const initialBufferBytes = 1024;
 const maxKeptBufferBytes = 512 * 1024;
 

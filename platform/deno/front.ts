@@ -8,7 +8,7 @@ import { RequestTimes, type Time } from "./request_times.ts";
 import { type FlowControl, listenTls, peerOf, takeFlowControl } from "./tls_server.ts";
 import { type Beginning, readBeginning } from "./upgraded.ts";
 
-/** What the front knows of one back connection. */
+/** The front's record of one back connection. */
 export interface Behind {
   readonly caller: Caller;
   readonly times: RequestTimes;
@@ -16,7 +16,7 @@ export interface Behind {
 
 export interface Front {
   readonly port: number;
-  /** Whose bytes arrive from there; undefined for a connection that the front did not make. */
+  /** Finds the client behind a source address; undefined for a connection that the front did not make. */
   behind(sourceHost: string, sourcePort: number): Behind | undefined;
   /** Stops accepting; what is open stays open. */
   stopAccepting(): Promise<void>;
@@ -192,7 +192,7 @@ class TlsFront {
         times.release();
         return this.#options.onUpgrade(socket, client.flow, upgrading, this.#callerBehind(socket));
       }
-      // What the server said last is still on its way to the client; a client that does not read gets no longer.
+      // The server's last bytes may still be on their way to the client. A client that does not read them is cut off.
       if (socket.destroyed) return;
       let deadline = setTimeout(() => socket.destroy(), slowReaderMs);
       socket.once("close", () => clearTimeout(deadline));

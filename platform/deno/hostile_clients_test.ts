@@ -6,7 +6,7 @@ import { HpackEncoder } from "../http2/hpack.ts";
 import { createDenoPlatform } from "./mod.ts";
 import { createTestAuthority } from "./test_certificates.ts";
 
-/** What the TLS front and the HTTP server behind it do with clients that mean harm. A new Deno must pass it too. */
+/** These tests send hostile clients at the TLS front and the HTTP server behind it. A new Deno must pass them too. */
 
 interface Hostile {
   /** Requests that reached a handler, as `METHOD path`. */

@@ -42,7 +42,7 @@ export function openLibc(): { readonly symbols: Libc; close(): void } {
   };
 }
 
-/** Of the last call that failed; read at once. */
+/** Returns the errno of the last call that failed. It must be read at once. */
 export function errnoOf(libc: Libc): number {
   const at = libc.__errno_location();
   return at === null ? 0 : new Deno.UnsafePointerView(at).getInt32();

@@ -80,7 +80,7 @@ export async function checkMetrics(text: string): Promise<Samples> {
   return samples;
 }
 
-/** What `promtool check metrics` says; null: nothing, or there is no promtool. */
+/** Returns the complaints of `promtool check metrics`, or null if there are none or there is no promtool. */
 async function promtool(text: string): Promise<string | null> {
   let child: Deno.ChildProcess;
   try {

@@ -26,7 +26,7 @@ const wantedSendBytes = 64 << 20;
 /** The kernel answers in parts of at most 32 KiB. */
 const answerBytes = 64 << 10;
 
-/** By the C library: Deno has no netlink. @throws {NetworkError} */
+/** Opens a netlink socket through the C library, because Deno has none. @throws {NetworkError} */
 export function openNetfilter(): NetfilterSocket {
   const library = Deno.dlopen("libc.so.6", symbols);
   const c = library.symbols;
@@ -37,7 +37,7 @@ export function openNetfilter(): NetfilterSocket {
   }
   const set = (level: number, option: number, value: number) =>
     c.setsockopt(fd, level, option, Int32Array.of(value), 4) === 0;
-  // Of many errors the first is enough, and without a copy of what was sent.
+  // These options limit error messages: the first is enough, and it needs no copy of the request.
   set(netlink.level, netlink.noOverflowErrors, 1);
   set(netlink.level, netlink.shortErrors, 1);
   if (!set(socket.level, socket.forceSendBytes, wantedSendBytes)) set(socket.level, socket.sendBytes, wantedSendBytes);

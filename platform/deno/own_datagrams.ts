@@ -1,7 +1,7 @@
 import { maxDatagramBytes, maxQueuedDatagrams } from "../limits.ts";
 import { type DatagramAddress, type Datagrams, type DatagramSocket, NetworkError } from "../mod.ts";
 
-/** What is used of `Deno.listenDatagram`, which has no stable types. */
+/** The part of `Deno.listenDatagram` that is used here. It has no stable types. */
 type Listen = (at: Deno.NetAddr) => {
   readonly addr: Deno.NetAddr;
   receive(into: Uint8Array): Promise<[Uint8Array, Deno.NetAddr]>;
@@ -55,7 +55,7 @@ function socketOf(socket: ReturnType<Listen>, receive: Parameters<Datagrams["bin
     send(datagram, to) {
       if (!isOpen || queued >= maxQueuedDatagrams || datagram.length > maxDatagramBytes) return;
       queued++;
-      // Whatever goes wrong on the way is a loss, which is UDP's to have.
+      // A failed send counts as a lost datagram, which UDP allows.
       socket.send(datagram.slice(), netAddress(to)).then(sent, sent);
     },
     close() {

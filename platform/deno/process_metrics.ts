@@ -26,7 +26,7 @@ export function collectProcess(metrics: Metrics): void {
   });
 }
 
-/** Of /proc/self/stat; null where there is no /proc. @see proc(5) */
+/** Parses /proc/self/stat, and returns null where there is no /proc. @see proc(5) */
 function readStat(): { cpuSeconds: number; virtualBytes: number; startedTicks: number } | null {
   const stat = readProc("self/stat");
   if (stat === null) return null;

@@ -1,7 +1,7 @@
 import { idleConnectionMs, requestHeadMs } from "../limits.ts";
 import type { Clock, Timer, Timers } from "../mod.ts";
 
-/** What durations are measured by. */
+/** The clock and timers by which durations are measured. */
 export interface Time {
   readonly clock: Pick<Clock, "monotonic">;
   readonly timers: Pick<Timers, "schedule">;

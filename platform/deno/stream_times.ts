@@ -29,7 +29,7 @@ export class StreamTimes {
     this.#used = true;
   }
 
-  /** Its body is being gathered, until the result is called. */
+  /** Marks a stream's body as being read, until the returned function is called. */
   gathering(stream: Http2Stream): () => void {
     this.#gathering.set(stream, this.#time.clock.monotonic());
     return () => void this.#gathering.delete(stream);

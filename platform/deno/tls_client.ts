@@ -5,7 +5,7 @@ import { type FlowControl, takeFlowControl } from "./tls_server.ts";
 export interface TlsDial {
   readonly host: string;
   readonly port: number;
-  /** Its `host` or `servername` is the name that the server's certificate must show. */
+  /** The options' `host` or `servername` is the name that the server's certificate must show. */
   readonly tls: ConnectionOptions;
   readonly signal?: AbortSignal | undefined;
 }

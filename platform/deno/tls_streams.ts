@@ -12,7 +12,7 @@ import { TlsBytes } from "./upgraded.ts";
 /** With any other Deno takes the certificate, and then lets every handshake hang. */
 const usableKeys = ["rsa", "ed25519", "prime256v1", "secp384r1", "secp521r1"];
 
-/** By node:tls: Deno's own listener has one certificate for all its life. */
+/** These streams use node:tls, because Deno's own listener keeps one certificate for its whole life. */
 export const tlsStreams: TlsStreams = {
   async listen(address, { alpn, certificateFor }, accept) {
     const at = parseAddress(address);

@@ -8,7 +8,7 @@ import type { Caller } from "./authorities.ts";
 import { asksForUpgrade, encodeHead, headLength, type HttpHead, parseHead } from "./http_head.ts";
 import type { FlowControl } from "./tls_server.ts";
 
-/** What a connection begins with: all of it, and the head where that asks to be upgraded. */
+/** The first bytes of a connection, and their HTTP head if that asks for an upgrade. */
 export interface Beginning {
   readonly bytes: Uint8Array;
   readonly upgrade: HttpHead | null;

@@ -12,7 +12,7 @@ export function webSocketChannel(socket: WebSocket, protocol?: string): WebSocke
   let pendingBytes = 0;
   let closed = false;
   let closeWhenOpen: { code: number; reason: string } | null = null;
-  /** What arrived before the channel can have been handed over; null once it has been. */
+  /** The events that arrived before the channel could be handed over; null once it has been. */
   let early: (() => void)[] | null = [];
   let handOver: ReturnType<typeof setTimeout> | undefined;
   const channel: WebSocketChannel = {

@@ -1,6 +1,6 @@
 import { type Disk, DiskError, type DiskFile } from "../mod.ts";
 
-/** What is wrong with a component's disk. */
+/** The injected faults of a component's disk. */
 export interface DiskCondition {
   /** No file may grow and none may be made; writing over what is there, reading, renaming and removing go on. */
   readonly full: boolean;

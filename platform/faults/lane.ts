@@ -8,7 +8,10 @@ interface Held {
   readonly deliver: () => void;
 }
 
-/** What one connection has under way in one direction: in order, each delivered when the link lets it through. */
+/**
+ * The data in flight in one direction of a connection. It stays in order, and each piece is delivered when the link
+ * lets it through.
+ */
 export class Lane {
   readonly #direction: Direction;
   readonly #deps: Pick<Platform, "clock" | "timers">;

@@ -1,7 +1,7 @@
 import type { Clock, Millis, Platform, Timers } from "../mod.ts";
 import { resendMs } from "./limits.ts";
 
-/** What is wrong with one direction of one link. The words are the simulator's (`platform/sim/links.ts`). */
+/** The injected faults of one direction of one link, in the simulator's terms (`platform/sim/links.ts`). */
 export interface LinkCondition {
   /** Nothing arrives, nothing is refused: what is sent waits, as a TCP stream's bytes do, until the link is healed. */
   readonly cut: boolean;
@@ -12,7 +12,7 @@ export interface LinkCondition {
   readonly lossRate: number;
 }
 
-/** What `from` sends to `to` meets this condition, whoever of the two dialled. */
+/** The condition applies to data that `from` sends to `to`, whichever of the two dialled. */
 export interface LinkRule extends LinkCondition {
   readonly from: string;
   readonly to: string;
@@ -89,7 +89,10 @@ export interface Link {
 export interface LinkFaultsConfig {
   /** The name of this process's component. */
   readonly self: string;
-  /** Who listens at an address (`unix:...`, `tcp:host:port`); null: no component, so never disturbed. */
+  /**
+   * Names the component that listens at an address (`unix:...`, `tcp:host:port`). Null means none, so it is never
+   * disturbed.
+   */
   readonly nameOf: (address: string) => string | null;
 }
 

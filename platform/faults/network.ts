@@ -46,7 +46,7 @@ export function faultyStreams(streams: Streams, faults: LinkFaults): Streams {
   };
 }
 
-/** What opening a connection takes: a question there and an answer back. */
+/** Waits for the round trip that opening a connection takes. */
 export async function roundTrip(link: Link, signal?: AbortSignal | null): Promise<void> {
   if (link.out.condition !== null) await link.out.pass(signal);
   if (link.in.condition !== null) await link.in.pass(signal);

@@ -22,7 +22,7 @@ export interface GrpcClientOptions {
   readonly onLost?: () => void;
 }
 
-/** What comes back on a call with streams. Callbacks run synchronously, in order. */
+/** The callbacks for the responses of a streaming call. They run synchronously, in order. */
 export interface GrpcAnswers {
   onMessage(message: Uint8Array): void;
   /** The last call. Null: the server ended the call with OK. */

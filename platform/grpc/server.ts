@@ -31,12 +31,12 @@ export type GrpcMethod =
   | { readonly kind: "unary"; readonly handle: (request: Uint8Array, context: GrpcContext) => Promise<Uint8Array> }
   | { readonly kind: "stream"; readonly open: (call: GrpcStream) => void };
 
-/** By path: `/package.Service/Method`. */
+/** The methods by their path, `/package.Service/Method`. */
 export type GrpcMethods = ReadonlyMap<string, GrpcMethod>;
 
 export type GrpcDeps = Pick<Platform, "timers" | "log">;
 
-/** What is to be done with each stream of an HTTP/2 server. */
+/** Handles each stream of an HTTP/2 server. */
 export type StreamHandler = (
   stream: Http2Stream,
   fields: readonly Field[],
@@ -88,7 +88,7 @@ class ServerCall implements GrpcStream {
   #deadline: Timer | null = null;
   #headersSent = false;
   #over = false;
-  /** Of the one request of a unary call, which counts as held until it is answered. */
+  /** The method of a unary call, whose one request counts as held until it is answered. */
   #unary: Extract<GrpcMethod, { kind: "unary" }> | null = null;
   #request: Uint8Array | null = null;
 

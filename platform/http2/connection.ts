@@ -132,7 +132,7 @@ export class Http2Connection {
     return stream;
   }
 
-  /** What the transport read. Never throws. */
+  /** Takes bytes that the transport has read. Never throws. */
   receive(chunk: Uint8Array): void {
     if (this.#closed) return;
     try {
@@ -621,7 +621,7 @@ export class Http2Connection {
     if (!this.#closed) this.#outbox.push(encodeFrame(type, flags, streamId, payload));
   }
 
-  /** What `receive` caught: GOAWAY says why, then the connection ends. */
+  /** Handles an error that `receive` caught: GOAWAY says why, and then the connection ends. */
   #fail(error: unknown): void {
     if (this.#closed) return;
     if (error instanceof ConnectionError) this.#writeGoAway(error.code, error.message);

@@ -10,7 +10,9 @@ const u32 = (value: number) => [value >>> 24, (value >>> 16) & 255, (value >>> 8
 const settings = (id: number, value: number) => [0, id, ...u32(value)];
 const withField = (...field: Field): Field[] => [...requestFields, field];
 
-/** What breaks the protocol, by section of RFC 9113, and how the server must say so. 1 PROTOCOL, 3 FLOW_CONTROL, ... */
+/**
+ * Protocol violations by section of RFC 9113, with the server's required response. 1 is PROTOCOL, 3 FLOW_CONTROL, ...
+ */
 const cases: Record<string, [(client: RawClient) => unknown, string]> = {
   "3.4 a preface that is none": [(c) => c.raw(new TextEncoder().encode("GET / HTTP/1.1\r\n\r\n")), "GOAWAY 1"],
   "3.4 another frame than SETTINGS first": [

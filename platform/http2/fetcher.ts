@@ -45,7 +45,7 @@ export class Http2Fetcher {
     throw new NetworkError("The server takes no request", { notSent: true });
   }
 
-  /** What is under way fails. */
+  /** Closes all connections, which fails the requests under way. */
   close(): void {
     this.#closing.abort();
     for (const connection of this.#connections.splice(0)) connection.close();

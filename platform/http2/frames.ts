@@ -84,7 +84,7 @@ export function encodeFrame(type: number, flags: number, streamId: number, paylo
   return frame;
 }
 
-/** What goes before a payload that is not copied. */
+/** Encodes the frame header for a payload that is not copied. */
 export function encodeHead(type: number, flags: number, streamId: number, length: number): Uint8Array {
   const head = brief.take(headerBytes);
   writeHead(head, type, flags, streamId, length);

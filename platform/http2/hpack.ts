@@ -120,7 +120,7 @@ class FieldMap {
 const staticFields = new FieldMap();
 for (const [i, field] of staticTable.entries()) staticFields.set(field, i + 1);
 const staticNames = new Map([...staticTable].reverse().map(([name], i) => [name, staticTable.length - i]));
-/** What both ends must not remember (RFC 7541 7.1.3), and what hardly ever comes twice. */
+/** These fields are not indexed: both ends must not remember some (RFC 7541 7.1.3), and others hardly ever repeat. */
 const secret: ReadonlySet<string> = new Set(["authorization", "cookie", "token"]);
 const oneOff: ReadonlySet<string> = new Set([
   ":path",

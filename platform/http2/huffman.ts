@@ -23,7 +23,7 @@ interface Code {
   readonly codes: Uint32Array;
   /** Symbols by length, then value. */
   readonly symbols: Uint16Array;
-  /** By length: its first code, how many there are, and where they begin in `symbols`. */
+  /** For each code length: its first code, how many there are, and where they begin in `symbols`. */
   readonly first: Uint32Array;
   readonly count: Uint32Array;
   readonly start: Uint32Array;

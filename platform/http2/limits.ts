@@ -21,7 +21,7 @@ export const http2Limits = {
   heldBytesMax: 64 * 1024 ** 2,
   /** Above this many bytes that the transport has not taken, DATA waits in its streams. */
   transportHighWaterBytes: 256 * 1024,
-  /** What goes to the transport at once: above it a fresh buffer costs more in page faults than a second call. */
+  /** The largest write to the transport. Above it a fresh buffer costs more in page faults than a second call. */
   transportWriteBytes: 64 * 1024,
   /** Writes up to this size get a buffer of their own: a connection that makes no larger ones keeps none. */
   transportSmallWriteBytes: 8 * 1024,

@@ -12,7 +12,7 @@ const requestPseudo: ReadonlySet<string> = new Set([":method", ":scheme", ":path
 
 export type MessageKind = "request" | "response" | "trailers";
 
-/** What makes the header list malformed (RFC 9113 8.2 and 8.3), in words; null when it is sound. */
+/** Says why a header list is malformed (RFC 9113 8.2 and 8.3), or returns null. */
 export function malformed(fields: readonly Field[], kind: MessageKind): string | null {
   const pseudo = new Set<string>();
   let regular = false;

@@ -3,7 +3,7 @@ import { toError } from "../../base/errors.ts";
 import { http2Limits } from "./limits.ts";
 
 /**
- * What waits for the transport: everything queued in one turn of the event loop leaves together, in writes of at most
+ * The queue for the transport. Everything queued in one turn of the event loop leaves together, in writes of at most
  * `http2Limits.transportWriteBytes`.
  */
 export class Outbox {

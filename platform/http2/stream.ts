@@ -1,7 +1,7 @@
 import { errorCode } from "./frames.ts";
 import type { Field } from "./hpack_table.ts";
 
-/** What a stream asks of its connection. */
+/** The operations that a stream needs of its connection. */
 export interface StreamPort {
   writeHeaders(stream: Http2Stream, fields: readonly Field[], end: boolean): void;
   /** There is something to send. */

@@ -11,7 +11,7 @@ const maxSockets = 256;
 export function createHttpClient({ tls = {}, overrides = {} }: HttpClientOptions): HttpClient {
   const { serverName, skipVerify = false, proxyUrl, headers = {} } = overrides;
   const settings = { ...tls, servername: serverName, rejectUnauthorized: !skipVerify };
-  /** By URL scheme. */
+  /** The agents by URL scheme. */
   const agents = new Map<string, Promise<PlainAgent>>();
   let closed = false;
   return {

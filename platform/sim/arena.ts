@@ -1,5 +1,5 @@
 const slabBytes = 64 * 1024;
-/** What is larger gets a buffer of its own: at most a quarter of a slab is left unused. */
+/** A larger piece gets a buffer of its own, so at most a quarter of a slab is left unused. */
 const pieceBytesMax = slabBytes / 4;
 
 /**

@@ -33,7 +33,7 @@ const writeLatencyMs = 0.1;
 const syncLatencyMs = 0.5;
 /** Links on one way, as Linux counts them. */
 const maxLinks = 40;
-/** What a disk that nothing bounds says of itself. */
+/** A disk without a limit reports this size. */
 const unlimitedBytes = 2 ** 40;
 const unlimitedFiles = 2 ** 26;
 
@@ -94,7 +94,7 @@ export class SimDisk {
     node.sync();
   }
 
-  /** What a reader would see now, without waiting. */
+  /** Returns the content that a reader would see now, without waiting. */
   peek(path: string): Uint8Array | null {
     const node = this.#find(path);
     return node?.kind === "file" ? node.current.slice(0, node.current.length) : null;
@@ -330,7 +330,7 @@ export class SimDisk {
   }
 
   #remove(path: string, recursive: boolean): void {
-    // Of a link it is the link that goes.
+    // If the path is a symbolic link, the link itself is removed.
     if (this.#inspect(path) === null) return;
     const place = this.#place(path);
     const node = place.in.entries.get(place.name);

@@ -49,7 +49,7 @@ function applyOperation(to: GrowingBytes, operation: FileOperation): void {
   else to.truncate(operation.length);
 }
 
-/** What a crash leaves of operations that were not synced. */
+/** The fate of unsynced operations in a crash. */
 export type Fate = "lost" | "kept" | "mixed";
 
 function drawFate(random: Prng): Fate {
@@ -75,7 +75,10 @@ function applyTorn(to: GrowingBytes, offset: number, bytes: Uint8Array, random: 
   }
 }
 
-/** Who may do what: never lost, for nothing that is simulated depends on when it becomes durable. */
+/**
+ * A file's mode and owner. A crash never loses them, since nothing that is simulated depends on when they become
+ * durable.
+ */
 export interface Attributes {
   mode: number;
   uid: number;
@@ -98,9 +101,9 @@ export class LinkNode {
 export class FileNode {
   readonly kind = "file";
   readonly attributes: Attributes = { mode: 0o600, uid: 0, gid: 0 };
-  /** What readers see. */
+  /** The content that readers see. */
   current = new GrowingBytes();
-  /** What a crash cannot take. */
+  /** The content that survives any crash. */
   #durable = new GrowingBytes();
   #unsynced: FileOperation[] = [];
   /** Operations handed to the disk and not done, in order; the first may be half way. */
@@ -122,7 +125,7 @@ export class FileNode {
     this.#unsynced = [];
   }
 
-  /** What survives is on the platter. @param decided null: drawn */
+  /** Simulates a crash. The content that survives it is durable from then on. @param decided null: drawn */
   crash(random: Prng, decided: Fate | null): void {
     const started = this.inFlight[0];
     if (started !== undefined) this.#unsynced.push(started);

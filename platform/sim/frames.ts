@@ -5,7 +5,7 @@ import { whenOpen } from "./connections.ts";
 import type { Life } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
 
-/** What a kernel takes off a writer's hands. */
+/** The simulated kernel buffers this many bytes for a writer. */
 const kernelBufferBytes = 256 * 1024;
 
 class SimFrameConnection implements FrameConnection {

@@ -1,4 +1,4 @@
-/** What one simulated HTTP exchange says on its connection: one exchange a connection, in both directions in order. */
+/** A message of a simulated HTTP exchange. Each connection carries one exchange, in order in both directions. */
 export type HttpMessage =
   | {
     readonly kind: "request";

@@ -22,7 +22,7 @@ export class LocalTime {
   }
 }
 
-/** What a simulated machine keeps while its processes come and go. */
+/** The state that a simulated machine keeps while its processes come and go. */
 export interface Machine {
   readonly name: string;
   readonly index: number;

@@ -9,7 +9,7 @@ export interface LinkOptions {
   readonly lossRate: number;
   /** Share of segments that break their connection instead of arriving. */
   readonly resetRate: number;
-  /** What one connection carries in one direction. Absent: no limit. */
+  /** The bandwidth of one connection in one direction; absent means no limit. */
   readonly bytesPerMs?: number;
 }
 

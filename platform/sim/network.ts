@@ -178,7 +178,7 @@ export class SimNetwork {
   readonly #options: NetworkOptions;
   readonly #pipes: PipeWorld;
   readonly #listeners = new Map<Address, Registration>();
-  /** Who listened there last: to tell a machine that refuses from a machine that is gone. */
+  /** The machine that last listened at each address, to tell one that refuses from one that is gone. */
   readonly #owners = new Map<Address, Machine>();
   #nextPort = 30_000;
 

@@ -10,7 +10,7 @@ interface Segment {
   readonly at: number;
 }
 
-/** What one direction of a connection needs from the world. */
+/** The parts of the world that one direction of a connection needs. */
 export interface PipeWorld {
   readonly scheduler: Scheduler;
   readonly links: Links;

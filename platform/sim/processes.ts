@@ -5,7 +5,7 @@ const signalNumbers = { SIGINT: 2, SIGKILL: 9, SIGTERM: 15 } as const;
 
 export interface SimProgramContext {
   readonly options: SpawnOptions;
-  /** What the parent writes; null with `stdin: "null"`. */
+  /** The bytes that the parent writes; null with `stdin: "null"`. */
   readonly stdin: ReadableStream<Uint8Array> | null;
   writeStdout(bytes: Uint8Array): void;
   writeStderr(bytes: Uint8Array): void;

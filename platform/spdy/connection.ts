@@ -3,7 +3,7 @@ import { controlFrame, dataFrame, flagFin, FrameReader, frameTypes, type RawFram
 import { HeaderDecoder, HeaderEncoder, type SpdyHeaders } from "./header_block.ts";
 import { maxDataBytes, maxStreams, maxUnreadBytes } from "./limits.ts";
 
-/** What carries a connection: a socket, or a WebSocket's binary messages. */
+/** The transport of a connection: a socket, or a WebSocket's binary messages. */
 export interface SpdyCarrier {
   /** The next bytes; null at the end. */
   read(): Promise<Uint8Array | null>;
@@ -83,7 +83,7 @@ export class SpdyStream {
     this.#forgetWhenDone();
   }
 
-  /** Of the connection. */
+  /** The connection calls this with the stream's incoming data. */
   take(bytes: Uint8Array, fin: boolean): void {
     if (this.#ended) return this.#connection.consumed(bytes.length);
     if (bytes.length > 0) this.#chunks.push(bytes);
@@ -92,7 +92,7 @@ export class SpdyStream {
     this.#forgetWhenDone();
   }
 
-  /** Of the connection. */
+  /** The connection calls this when the stream is reset. */
   breakOff(): void {
     this.#reset = true;
     this.#ended = true;
@@ -129,7 +129,7 @@ export class SpdyConnection {
     this.#accept = accept;
   }
 
-  /** Of a client. The stream may be written to at once. */
+  /** Opens a stream as a client. It may be written to at once. */
   async open(headers: SpdyHeaders): Promise<SpdyStream> {
     const id = this.#lastStream === 0 ? 1 : this.#lastStream + 2;
     this.#lastStream = id;
@@ -167,7 +167,7 @@ export class SpdyConnection {
     this.#carrier.close();
   }
 
-  /** Of streams. */
+  /** Streams call this to write a frame. */
   async send(frame: Uint8Array): Promise<void> {
     if (this.#closed) return;
     try {
@@ -177,13 +177,13 @@ export class SpdyConnection {
     }
   }
 
-  /** Of streams. */
+  /** Streams call this when their reader has taken bytes. */
   consumed(bytes: number): void {
     this.#unread -= bytes;
     if (this.#unread <= maxUnreadBytes) this.#resumeReading();
   }
 
-  /** Of streams. */
+  /** A stream calls this when it has ended. */
   forget(id: number): void {
     this.#streams.delete(id);
   }

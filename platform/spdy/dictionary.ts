@@ -1,8 +1,8 @@
 import { utf8 } from "../../base/bytes.ts";
 
 /**
- * What both ends' zlib streams for header blocks begin with: names and values that requests of 2012 were likely to hold.
- * Names stand with their four-byte length before them, as in a header block.
+ * The preset dictionary of both ends' zlib streams for header blocks: names and values that requests of 2012 were
+ * likely to hold. Each name has its four-byte length before it, as in a header block.
  * @see SPDY Protocol Draft 3.1, 2.6.10.1
  */
 const names = [

@@ -44,7 +44,7 @@ class Client {
   }
 }
 
-/** What zlib 1.3 makes of two header blocks in one stream, with the dictionary, each followed by a sync flush. */
+/** The output of zlib 1.3 for two header blocks in one stream, with the dictionary, each followed by a sync flush. */
 const zlibBlocks = [
   "78bbe3c6a7c26260606004a7b392a2d4c45c6851c25a5c92929907000000ffff",
   "02a5470c295029930829b08bc079c3c2c0c280818181b30812c199a084cf6800000000ffff",

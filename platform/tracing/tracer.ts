@@ -67,7 +67,7 @@ export function createTracer(
   };
 }
 
-/** Of zeros only it would be no id at all. */
+/** Generates a random ID. One of only zeros would be invalid. */
 function id(random: Random, length: number): string {
   const bytes = random.bytes(length);
   if (bytes.every((byte) => byte === 0)) bytes[length - 1] = 1;
