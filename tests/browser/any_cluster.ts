@@ -29,7 +29,7 @@ async function create(visitor: Visitor, yaml: string, name: string): Promise<voi
   await visitor.find("heading", name).waitFor();
 }
 
-/** What needs nothing but an apiserver. */
+/** These stories need nothing but an apiserver. */
 export const anyCluster: Stories = {
   async "the link signs in, and its key leaves the address"(admin) {
     await admin.sees("0 cordoned");

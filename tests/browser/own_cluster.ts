@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { kubectl, markup, type Stories } from "./visitor.ts";
 
-/** What needs controllers, a worker and three control planes of ours. */
+/** These stories need controllers, a worker and three control planes of ours. */
 export const ownCluster: Stories = {
   async "a Deployment is rolled back"(admin) {
     await admin.click("Rollouts", "link");

@@ -4,7 +4,7 @@ import axe from "axe-core";
 import type { Browser, Locator, Page } from "playwright-core";
 import { given } from "./browser.ts";
 
-/** By what each shows. They are played in order, and build on each other. */
+/** Stories are named after the behaviour that they show. They are played in order, and build on each other. */
 export type Stories = Readonly<Record<string, (admin: Visitor) => Promise<void>>>;
 
 type Role = Parameters<Page["getByRole"]>[0];
@@ -85,7 +85,9 @@ export class Visitor implements AsyncDisposable {
     return response.status;
   }
 
-  /** What is shown now keeps WCAG 2.1 AA as far as axe can tell, fits the window, and has made no element of markup. */
+  /**
+   * Checks that the page keeps WCAG 2.1 AA as far as axe can tell, fits the window, and has made no element of markup.
+   */
   async audit(): Promise<void> {
     await this.page.evaluate(axe.source);
     const { violations } = await this.page.evaluate<axe.AxeResults>(

@@ -41,7 +41,7 @@ async function startPods(test: TestHome, base: Uint8Array, round: number): Promi
   succeeded(await test.kubectl(["rollout", "status", `deployment/${name}`], { timeoutMs }));
 }
 
-/** What an eviction, a restart or a node that was NotReady in between would change. */
+/** Returns the facts that an eviction, a restart or a node's time as NotReady would change. */
 async function historyOf(test: TestHome): Promise<{ components: string[]; nodes: string[]; pods: string[] }> {
   const lines = async (kind: string, fields: string) =>
     (await test.ok("get", kind, "-A", "-o", `jsonpath={range .items[*]}{.metadata.name} ${fields}{"\\n"}{end}`))

@@ -90,7 +90,7 @@ export function badCommands(test: TestHome): string[][] {
         const value = optional === true
           ? []
           : [good[name] ?? choices?.[0] ?? assert.fail(`no good ${name} of ${title}`)];
-        // Of several, the bad one comes last: the good one before it must not be acted on.
+        // Among several values the bad one comes last, since the good one before it must not be acted on.
         return bad[name] === undefined ? value : [...many === true ? value : [], bad[name]];
       });
       return [...words, ...required.map(([name]) => `--${dashed(name)}=${good[name]}`), ...flags, "--", ...args];

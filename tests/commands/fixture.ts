@@ -77,7 +77,7 @@ export async function assertIntact(test: TestHome): Promise<void> {
   assert.equal(await Deno.readTextFile(await volumeFile(test)), "precious");
 }
 
-/** What a running cluster writes by itself, kubectl's cache, and empty lock files. */
+/** These paths are ignored: a running cluster's own writes, kubectl's cache, and empty lock files. */
 const volatile = /^\.kube$|^clusters\/default\/(logs|data|members)$|\.lock$|\/locks$|\/run\/.*\.sock$/;
 const kinds =
   "namespaces,nodes,pods,configmaps,secrets,deployments,persistentvolumeclaims,persistentvolumes,storageclasses";

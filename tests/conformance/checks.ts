@@ -12,7 +12,7 @@ import { timedWebhookChecks, webhookChecks } from "./checks/webhooks.ts";
 import { workloadChecks } from "./checks/workloads.ts";
 import type { Check } from "./helpers.ts";
 
-/** By the names that `behaviours.ts` refers to. */
+/** The checks, by the names that `behaviours.ts` refers to. */
 export const checks: Readonly<Record<string, Check>> = {
   ...apiChecks,
   ...chunkChecks,

@@ -3,7 +3,7 @@ import type { Api, Kubectl, Loose } from "./api.ts";
 import { eventually } from "./eventually.ts";
 import { good, infoOf, pathIn } from "./lifecycle.ts";
 
-/** What a check may use besides the API. */
+/** The tools that a check may use besides the API. */
 export interface Environment {
   readonly kubectl: Kubectl;
   /** Takes away the store's history up to now, as time does by itself. */

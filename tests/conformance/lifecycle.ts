@@ -47,7 +47,7 @@ async function event(events: { next(): Promise<Loose> }, type: string, name: str
   }
 }
 
-/** What the suite's API operations tests ask of a kind; `not` leaves out what a kind does not allow. */
+/** Runs the suite's API operations on a kind. `not` leaves out those that the kind does not allow. */
 export async function lifecycle(
   api: Api,
   namespace: string,

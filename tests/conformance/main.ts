@@ -58,7 +58,7 @@ async function access(): Promise<Access> {
 
 /** Compacts the members' store to where it is: as a read says that all members agree on, the status of one may be behind. */
 async function compact(): Promise<void> {
-  // Of all members, since where they say that the leader is holds in the cluster's own directory alone.
+  // All members are listed, since the leader's address that they report is valid only in the cluster's own directory.
   const endpoints = [0, 1, 2].map((i) => `unix:${dataDirectory(name)}/run/store-${i}.sock`);
   const store = connectStore({ endpoints }, createDenoPlatform({ component: "conformance", logLevel: "error" }));
   try {

@@ -23,7 +23,7 @@ export const securityContexts = {
   user: { runAsUser: 1000 },
   group: { runAsUser: 1000, fsGroup: 1001 },
 };
-/** Of the container `c`. The container `other` has none. */
+/** The resources of the container `c`. The container `other` has none. */
 export const resources = { requests: { cpu: "50m", memory: "32Mi" }, limits: { cpu: "1250m", memory: "64Mi" } };
 
 function behaviour(

@@ -10,7 +10,7 @@ function residentBytes(pid: number): number {
   return Number(match?.[1] ?? NaN) * 1024;
 }
 
-/** What `up -f` is told: nodes with a label, a port of this machine, and what is to run. */
+/** Writes the file for `up -f`: nodes with a label, a port of this machine, and a workload. */
 async function writeConfiguration(directory: string, port: number): Promise<string> {
   const service = `apiVersion: v1
 kind: Service

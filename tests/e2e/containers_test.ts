@@ -5,7 +5,10 @@ import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { run, TestHome } from "./harness.ts";
 import { isolationSteps } from "./isolation_steps.ts";
 
-/** What people do with images first, as they do it: real kubectl, real programs, pods that reach each other. */
+/**
+ * These tests do the first things that people do with images, using real kubectl, real programs, and pods that reach
+ * each other.
+ */
 
 const image = "shop/busybox:1";
 const page = "made of one small program";

@@ -92,7 +92,7 @@ export class TestHome {
     return test;
   }
 
-  /** What its programs are started with. */
+  /** The environment of the test's programs. */
   get env(): Readonly<Record<string, string>> {
     return this.#env;
   }
@@ -187,7 +187,7 @@ export class TestHome {
     await until(condition, { description: what, timeoutMs, intervalMs: 250 });
   }
 
-  /** What the cluster's processes wrote last, for a failing test. */
+  /** Takes all clusters down, and fails if a process is left. */
   async [Symbol.asyncDispose](): Promise<void> {
     const ran = await this.cluster(["down", "--all"]);
     const left = await processesUnder(this.home);

@@ -29,7 +29,7 @@ export async function isolationSteps(t: Deno.TestContext, test: TestHome, image:
     fn: () =>
       withWorld(async (world) => {
         const theirs = await runByRunc(world, world.spec(probeScript));
-        // What the kubelet adds, and the mounts that make our device nodes usable in a nodev /dev.
+        // These mounts are the kubelet's additions, and those that make our device nodes usable in a nodev /dev.
         const added = /cgroup|\/tools|\/etc\/|serviceaccount|termination-log|\/dev\/(full|null|u?random|tty|zero)/;
         const facts = (report: string) =>
           [...new Set(report.split("\n"))].filter((line) =>

@@ -4,7 +4,7 @@ import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { run, TestHome } from "./harness.ts";
 
-/** What a scrape of each kind of component has to have, besides what every one has. */
+/** The metrics that each kind of component must have, besides those that all have. */
 const wanted: Readonly<Record<string, readonly string[]>> = {
   apiserver: [
     "apiserver_request_total",

@@ -43,9 +43,9 @@ const manifests = [
 
 export interface Cluster {
   readonly home: TestHome;
-  /** What a URL answers to a pod of this name. */
+  /** Returns the response that a pod of this name gets from a URL. */
   readonly ask: (pod: string, url: string) => Promise<string>;
-  /** Of the cluster's first machine: a pod that asks, and one that answers at port 80 of a Service. */
+  /** Two pods on the cluster's first machine: a client, and one that answers at port 80 of a Service. */
   readonly client: string;
   readonly clusterIP: string;
 }

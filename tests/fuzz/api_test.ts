@@ -45,7 +45,7 @@ function textOfBody(body: unknown): string {
   return text.replaceAll('"9223372036854775808"', "9223372036854775808").replaceAll('"1e999999"', "1e999999");
 }
 
-/** What has come of a body, at most one chunk: a watch has no end. */
+/** Reads at most one chunk of a streamed body, because a watch has no end. */
 async function readSome(response: Response): Promise<string> {
   const reader = response.body?.getReader();
   if (reader === undefined) return "";

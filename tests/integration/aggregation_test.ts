@@ -82,7 +82,7 @@ Deno.test("an extension apiserver's objects are served through the front proxy, 
   assert.equal(asked?.headers["authorization"], undefined);
   const list = await server.get(flunders);
   assert.deepEqual([list.code, list.body.items.length], [200, 1]);
-  // Who may not by the rules here does not get there.
+  // A user whom this server's rules refuse does not reach the extension.
   const count = api.asked.length;
   const stranger = { as: { commonName: "jane", organizations: [] } };
   const refused = await server.get(flunders, stranger);

@@ -1,4 +1,4 @@
-/** What controllers do about changes of objects other than their own. */
+/** These tests cover controllers' reactions to changes of objects other than their own. */
 import assert from "node:assert/strict";
 import type { EventObject } from "../../client/mod.ts";
 import { events, nodes, secrets } from "../../api/resources.ts";

@@ -25,7 +25,7 @@ const timers = {
   autoscalerPeriodMs: 500,
 };
 
-/** Who a controller manager is, so that what its role does not allow fails here, too. */
+/** The controller manager has its real identity, so that a request which its role does not allow fails here too. */
 const managerIdentity = { commonName: "system:kube-controller-manager", organizations: [] };
 
 /** Controllers over a real apiserver in one process, with nodes and pods that do what they are told. */
@@ -43,7 +43,7 @@ export class World implements AsyncDisposable {
   readonly volumes = new Set<string>();
   /** The volumes of other machines, by node. */
   readonly otherDisks = new Map<string, LocalVolumes>();
-  /** What GET answers in place of an extension API server, by path and query. */
+  /** The responses to GET that stand in for an extension API server, by path and query. */
   readonly served = new Map<string, unknown>();
   /** Watches of Leases drop the events that contain one of these texts. */
   readonly withheld = new Set<string>();
@@ -170,7 +170,10 @@ export class World implements AsyncDisposable {
     }
   }
 
-  /** What scheduler and kubelets would do now: bind, run, end. @param run false leaves pods unready */
+  /**
+   * Does the work of the scheduler and the kubelets: binds, runs and ends pods.
+   * @param run false leaves pods unready
+   */
   async workPods(run = true): Promise<void> {
     const names = [...this.living];
     let next = 0;

@@ -119,7 +119,7 @@ class Session {
 
 const settleMs = 30_000;
 
-/** What differs between any two clusters. */
+/** Removes the values that differ between any two clusters. */
 function normal(text: string): string {
   return text.trimEnd()
     .replace(
@@ -140,7 +140,7 @@ function normal(text: string): string {
     .replace(/^(URL|127\.0\.0\.1:\d+), \d+$/g, "$1, HASH");
 }
 
-/** What the pattern's group matches. */
+/** Returns the text that the pattern's group matches. */
 function found(pattern: RegExp, text: string): string {
   return pattern.exec(text)?.[1] ?? assert.fail(`No ${pattern} in:\n${text}`);
 }

@@ -161,7 +161,7 @@ Deno.test("a namespace ends with the objects that an extension API server keeps 
   const flunders = "/apis/wardle.example.com/v1alpha1/namespaces/team/flunders";
   await client.create<Namespace>(namespaces, { metadata: { name: "team" } });
   for (const { path, object } of api.manifests()) await server.post(path, object);
-  // Its answers take real time, which virtual time does not wait for.
+  // The extension's responses take real time, which virtual time does not wait for.
   await until(() => server.get(flunders), ({ code }) => code === 200);
   const flunder = { apiVersion: "wardle.example.com/v1alpha1", kind: "Flunder", metadata: { name: "a" } };
   assert.equal((await server.post(flunders, flunder)).code, 201);

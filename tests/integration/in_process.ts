@@ -18,7 +18,7 @@ export function inProcess({ server }: TestServer, peer: PeerIdentity | null = ad
       },
     });
     if (response.body === null || signal === undefined) return response;
-    // What fetch does with a signal: the body ends when it aborts.
+    // As with fetch, the body ends when the signal aborts.
     const reader = response.body.getReader();
     const aborted = Promise.withResolvers<never>();
     aborted.promise.catch(() => {});

@@ -76,7 +76,7 @@ export async function withWorld(body: (world: World) => Promise<void>): Promise<
     for (const name of ["default", "kube-node-lease"]) {
       await client.create(namespaces, { metadata: { name } }).catch(() => {}); // bootstrap may have been quicker
     }
-    // What controllers make for every namespace.
+    // Controllers would create these objects for every namespace.
     await client.create(serviceAccounts, { metadata: { name: "default", namespace: "default" } });
     const ca: ConfigMap & KubeObject = {
       metadata: { name: "kube-root-ca.crt", namespace: "default" },

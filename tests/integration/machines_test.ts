@@ -44,7 +44,7 @@ function trackCrypto(): Disposable & { readonly underWay: Set<Promise<unknown>> 
   return { underWay, [Symbol.dispose]: () => methods.forEach((name) => Reflect.deleteProperty(crypto.subtle, name)) };
 }
 
-/** What the work comes to, while virtual time passes. */
+/** Returns the result of the work, and lets virtual time pass meanwhile. */
 async function during<T>({ time }: TestServer, work: () => Promise<T>): Promise<T> {
   using tracked = trackCrypto();
   let isDone = false;

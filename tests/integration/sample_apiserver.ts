@@ -102,7 +102,7 @@ export class SampleApiServer implements AsyncDisposable {
     return this.#watches.size;
   }
 
-  /** What its Service, EndpointSlice and APIService are. */
+  /** Returns the server's Service, EndpointSlice and APIService. */
   manifests(): { path: string; object: Loose }[] {
     return [{
       path: "/api/v1/namespaces/default/services",

@@ -64,7 +64,7 @@ async function withWorld(body: (world: World) => Promise<void>): Promise<void> {
     for (const name of ["default", "kube-system"]) {
       await client.create(namespaces, { metadata: { name } }).catch(() => {}); // bootstrap may have been quicker
     }
-    // What a controller makes for every namespace.
+    // A controller would create this account for every namespace.
     await client.create(serviceAccounts, { metadata: { name: "default", namespace: "default" } });
     await body({
       platform,

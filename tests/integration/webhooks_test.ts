@@ -278,7 +278,7 @@ Deno.test("attach and exec are asked about as CONNECT, with the connection's opt
     stdout: true,
     container: "forbidden",
   });
-  // Whoever is let through finds that there is no such pod.
+  // A request that is admitted finds that there is no such pod.
   assert.equal((await connect("exec?command=sh&command=-c&stdout=true")).code, 404);
   assert.deepEqual(hook.asked.at(-1).object.command, ["sh", "-c"]);
 });

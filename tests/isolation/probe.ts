@@ -33,7 +33,7 @@ for path in "$@"; do [ -r "$path" ] && echo "finds $path"; done
 echo done
 `;
 
-/** What every container has. */
+/** Every container has these mounts. */
 const system = [
   /^\/$/,
   /^\/proc(\/(acpi|asound|bus|fs|interrupts|irq|kcore|keys|latency_stats|sched_debug|scsi|sys|sysrq-trigger|timer_\w+))?$/,

@@ -17,7 +17,7 @@ Deno.test("the suite's sessions are read, rewritten and normalised as they are w
   assert.equal(normalise(seen, "get-v135"), "NAME  AGE\nweb-$NS  <age>\n  ip: <ip>  default\nweb-<hash>-<id>");
 });
 
-/** Of the older kubectl `deno task test` runs a slice; `deno task suite` runs all of both. */
+/** `deno task test` runs this slice with the older kubectl; `deno task suite` runs everything with both. */
 const olderSlice = ["apply", "rollout", "streams"];
 
 Deno.test("kubectl 1.35 and 1.32 are answered as by Kubernetes 1.36, command by command", async (t) => {

@@ -33,7 +33,7 @@ export async function startOpenSearch(stack: AsyncDisposableStack, javaFlags: re
   const config = `${directory}/config`;
   succeeded(await run("cp", ["-rL", `${home}/config`, config]));
   await Deno.writeTextFile(`${config}/opensearch.yml`, JSON.stringify(settings, null, 1));
-  // Its own would write a log into the installation.
+  // OpenSearch's own options would write a log into the installation.
   const flags = (await Deno.readTextFile(`${config}/jvm.options`)).replace(/^.*(logs\/|-Xm[sx]).*$/gm, "");
   await Deno.writeTextFile(`${config}/jvm.options`, [flags, "-XX:-UsePerfData", ...javaFlags].join("\n"));
   // It refuses to run as root.

@@ -39,7 +39,7 @@ async function layer(home: string): Promise<Uint8Array> {
   return (await new Deno.Command(busybox, { args: ["tar", "-c", "-C", files, "."] }).output()).stdout;
 }
 
-/** Of the user, and of the ids that are set aside for it. */
+/** Lists the processes of the user, and of its subordinate IDs. */
 async function processesOfUser(): Promise<string[]> {
   const { stdout } = await run("ps", ["-eo", "uid=,stat=,args="]);
   return stdout.split("\n").filter((line) => new RegExp(`^\\s*(${id}|7000\\d{5}) [^Z]`).test(line));

@@ -35,7 +35,7 @@ async function killWhen(test: TestHome, args: string[], reached: () => boolean):
   await ended;
 }
 
-/** What a `start` that fails says. */
+/** Returns the error output of a `start` that fails. */
 async function refusal(test: TestHome): Promise<string> {
   const { code, stderr } = await test.cluster(["start", "--wait", "150s"], { timeoutMs: 180_000 });
   assert.notEqual(code, 0);

@@ -11,7 +11,7 @@ export interface Upstream extends AsyncDisposable {
   /** Path of an administrator's. */
   readonly kubeconfig: string;
   readonly client: RestClient;
-  /** Of all that was started so far. */
+  /** The IDs of all processes that were started so far. */
   readonly pids: readonly number[];
   /** @param fields of its configuration */
   startScheduler(fields?: object): Promise<void>;
@@ -20,7 +20,7 @@ export interface Upstream extends AsyncDisposable {
 }
 
 export interface UpstreamOptions {
-  /** Of etcd. Default 1. */
+  /** The number of etcd members. Default 1. */
   readonly members?: number;
   readonly featureGates?: readonly string[];
   readonly apiServerFlags?: readonly string[];

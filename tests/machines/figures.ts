@@ -9,7 +9,7 @@ import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { succeeded } from "../e2e/harness.ts";
 import { eventually, figure, makeNetwork, readySince, secondsOf, setting, sleep, Writer } from "./network.ts";
 
-/** What this machine's member knows of the store's leader, from its own metrics. */
+/** Reads from its metrics what this machine's member knows of the store's leader. */
 async function memberOf(machine: Machine): Promise<{ isLeader: boolean; hasLeader: boolean; changes: number }> {
   const spec = JSON.parse(await Deno.readTextFile(`${machine.directory}/cluster.json`));
   const { members } = spec.roster.machines.find(({ id }: { id: string }) => id === spec.machineId);

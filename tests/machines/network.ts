@@ -1,4 +1,4 @@
-/** What tests of several machines share, beside the machines of `experiments/machines.ts`. */
+/** This module has the helpers for tests of several machines, beside those of `experiments/machines.ts`. */
 import assert from "node:assert/strict";
 import type { ConfigMap, Node } from "../../api/gen/types.ts";
 import { configMaps, nodes } from "../../api/resources.ts";

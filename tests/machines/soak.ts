@@ -1,4 +1,4 @@
-/** What a cluster of several machines must get through. ORDERS shortens it. */
+/** These are the trials that a cluster of several machines must survive. ORDERS shortens them. */
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import type { ConfigMap, Pod } from "../../api/gen/types.ts";

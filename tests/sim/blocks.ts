@@ -31,9 +31,9 @@ export interface BlocksResult {
 
 export const noTotals: Totals = { operations: 0, crashes: 0, partitions: 0, leaders: 0, changes: 0, lostDisks: 0 };
 
-/** What a block's process says at its end, on a line of its own. */
+/** The report that a block's process prints at its end, on a line of its own. */
 export interface BlockReport extends Totals {
-  /** Of the whole process, its start included. */
+  /** The CPU time of the whole process, including its start. */
   readonly cpuSeconds: number;
 }
 

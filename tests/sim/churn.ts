@@ -63,7 +63,7 @@ export class Churn {
     }
   }
 
-  /** Whoever belongs to the cluster runs; who never will again is taken out. Resolves when that is so. */
+  /** Resolves once every member of the cluster runs, and those that never will again have been removed. */
   async settle(): Promise<void> {
     await this.#busy;
     await this.disarm();

@@ -9,7 +9,7 @@ import type { Swarm } from "./swarm.ts";
 
 /** The first members. */
 export const memberIds = ["s1", "s2", "s3"] as const;
-/** Those and the ones that may be added. */
+/** The first members, and the ones that may be added. */
 export const everyId = [...memberIds, "s4", "s5", "s6"] as const;
 
 const directory = "/data/store";
@@ -52,7 +52,7 @@ export class SimCluster {
   /** Set: failpoints crash no more, and dead members come back at once. */
   calm = false;
   crashes = 0;
-  /** Who belongs to the cluster in the end. */
+  /** The members that the cluster should have in the end. */
   expected: readonly string[] = memberIds;
   /** The member whose log has rotted, or was lost or rolled back; one in an experiment. */
   rotted: string | null = null;

@@ -7,7 +7,7 @@ import { runSeed, SimFailure } from "./run.ts";
 /** How a mutant was caught, or that it was not within its bound. */
 export interface Catch {
   readonly mutant: string;
-  /** What caught it: a seed of the simulator or of the exploration of cores; null: it survived. */
+  /** The seed of the simulator or of the core exploration that caught the mutant; null if it survived. */
   readonly by: string | null;
   /** Seeds that it took, of at most so many. */
   readonly seeds: number;

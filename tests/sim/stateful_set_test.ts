@@ -41,7 +41,7 @@ Deno.test("a simulated cluster rolls a StatefulSet out though its controllers di
     await chaos.restart(manager);
     deepEqual((await podsOf(cluster)).map(imageOf).sort(), [0, 1, 2].map((n) => `web-${n} ${second}`), `seed ${seed}`);
 
-    // Its node may be cut off and still run it: only who knows better may remove it there.
+    // The pod's node may be cut off and still run it, so only a user who knows better may remove it there.
     const before = (await podsOf(cluster)).find((pod) => pod.metadata?.name === "web-0");
     const lost = before?.spec?.nodeName ?? "";
     await chaos.kill(lost, { silent: true });

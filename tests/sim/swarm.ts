@@ -1,7 +1,7 @@
 import { type Prng, prng } from "../../base/prng.ts";
 import type { LinkOptions } from "../../platform/sim/mod.ts";
 
-/** What one seed does. Each fault is on or off and as strong as the seed says, so that seeds differ in kind. */
+/** The settings of one seed. Each fault is on or off and as strong as the seed says, so that seeds differ in kind. */
 export interface Swarm {
   readonly seed: number;
   /** Virtual milliseconds with faults. */

@@ -8,12 +8,12 @@ import type { WatchedStream } from "./checkers/watch_order.ts";
 import { everyId } from "./cluster.ts";
 import type { Swarm } from "./swarm.ts";
 
-/** What clients asked and heard. */
+/** The clients' requests and the responses that they got. */
 export class History {
   readonly registers: RegisterOperation[] = [];
   /** Keys of their own that clients created and were told so. */
   readonly acknowledged = new Set<string>();
-  /** Of those, what they deleted again and were told so. */
+  /** The acknowledged keys whose deletion was acknowledged too. */
   readonly deleted = new Set<string>();
   unknown = 0;
   refused = 0;
@@ -261,7 +261,7 @@ export class SimWatcher {
         this.#revision = revision;
       },
       onClose: (error) => {
-        // What lay between is gone, and the watch was told so; the compact revision itself can still be watched.
+        // The changes in between are gone, and the watch was told so. The compact revision itself can still be watched.
         const from = error?.code === "Compacted" ? error.compactRevision ?? 0 : 0;
         if (from > this.#revision + 1) {
           this.#revision = from - 1;

@@ -53,7 +53,7 @@ export async function baseImage(cache: string, suite: string, mirror: string | u
 async function build(directory: string, suite: string, mirror: string | undefined): Promise<void> {
   const root = `${directory}/root`;
   const remove = (path: string) => run(["rm", "-rf", "--one-file-system", path]);
-  // Whatever these mount goes with their namespaces, also when they are interrupted.
+  // The mounts of these commands go with their namespaces, also when they are interrupted.
   const isolated = ["unshare", "--mount", "--pid", "--fork", "--kill-child"];
   await remove(directory);
   await Deno.mkdir(root, { recursive: true });

@@ -1,4 +1,4 @@
-/** What every kind of user must be able to do in the guest. Each command is a login of its own. */
+/** Every kind of user must pass these checks in the guest. Each command is a login of its own. */
 import assert from "node:assert/strict";
 import type { Pod } from "../../api/gen/types.ts";
 import { user as ordinary } from "./base_image.ts";
@@ -100,7 +100,7 @@ export class Checks {
     await this.step("the cluster survives logout", async () => {
       const readPids = "pgrep -f '[e]ntry/(supervisor|gate)|[h]ttpd -f'";
       const before = await this.run(readPids);
-      // By the guest's clock, and in another user's login.
+      // The wait runs on the guest's clock, and in another user's login.
       await this.#guest.run(this.#user === "root" ? ordinary.name : "root", `sleep ${afterLogoutSeconds}`);
       assert.equal(await this.run(readPids), before);
       await this.run("kubectl exec web -- true");

@@ -15,7 +15,7 @@ export const chunkChecks: Readonly<Record<string, Check>> = {
       api.call("GET", `${collection}?limit=${limit}&continue=${encodeURIComponent(token)}`);
     const first = good(await api.call("GET", `${collection}?limit=${limit}`), 200, "first chunk").metadata;
     assert.equal(first.remainingItemCount, total - limit);
-    // What changes is not among the objects that are read.
+    // The object that changes is not among those that are read.
     await create(api, namespace, infoOf("configmaps"), { metadata: { name: "later" } });
     await compact();
     const expired = await eventually("the token expires", async () => {

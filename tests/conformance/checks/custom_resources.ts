@@ -16,7 +16,7 @@ async function discovered(api: Api, group: string): Promise<Record<string, Loose
   return found && Object.fromEntries(found.versions.map((it: Loose) => [it.version, it.resources]));
 }
 
-/** What the suite's field validation tests give their definition. */
+/** Returns the schema that the suite's field validation tests give their CRD. */
 function ports(more: Loose = {}, onSpec: Loose = {}): Loose {
   const text = { type: "string" };
   const number = { type: "integer", format: "int32" };

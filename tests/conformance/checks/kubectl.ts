@@ -90,7 +90,7 @@ const waldoSchema = {
   },
 };
 
-/** What `com.example.conformance.v1.Foo` has in the published document; undefined for nothing. */
+/** Returns the published schema of `com.example.conformance.v1.Foo`, or undefined if there is none. */
 async function published(api: Api, { group, kind }: Definition, version: string): Promise<Loose> {
   const document = good(await api.call("GET", "/openapi/v2"), 200, "/openapi/v2");
   return document.definitions[`${group.split(".").reverse().join(".")}.${version}.${kind}`];

@@ -1,4 +1,6 @@
-/** What the deletion of a namespace takes with it, and in which order; what every namespace is given. */
+/**
+ * These checks cover the objects that every namespace gets, and the order in which its deletion removes its content.
+ */
 import assert from "node:assert/strict";
 import type { Api, Loose } from "../api.ts";
 import { type Check, core, create, eventually, gone, items, pod } from "../helpers.ts";

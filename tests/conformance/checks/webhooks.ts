@@ -29,7 +29,7 @@ function nextStage({ data }: Loose): Loose {
 const unwanted = "webhook-disallow";
 const lateMs = 3_000;
 
-/** What the suite's own webhook server answers, by path. */
+/** Answers as the suite's own webhook server does, by path. */
 async function answer(path: string, { object, oldObject, operation, name }: Loose): Promise<Loose> {
   const subject = operation === "DELETE" ? oldObject : object;
   switch (path) {
@@ -105,7 +105,7 @@ function objectOf({ group, kind }: { group: string; kind: string }, version: str
   return { apiVersion: `${group}/${version}`, kind, metadata: { name }, data };
 }
 
-/** What a configuration asks about changes when its rules do. */
+/** Checks that a webhook is called for other requests once its rules have changed. */
 function changedRules(kind: WebhookKind): Check {
   const path = kind === "validating" ? "/configmaps" : "/stages";
   const object = kind === "validating" ? badMap : startingMap;
@@ -252,7 +252,7 @@ export const webhookChecks: Readonly<Record<string, Check>> = {
     const made = await create(api, namespace, pods, pod("webhook-to-be-mutated"));
     const [added] = made.spec.initContainers;
     assert.equal(added.name, "webhook-added-init-container");
-    // What a webhook adds gets its defaults too.
+    // A container that a webhook adds gets its defaults too.
     assert.deepEqual([added.terminationMessagePolicy, added.terminationMessagePath], ["File", "/dev/termination-log"]);
     await unregister(api, "mutating", name);
   }),
@@ -434,7 +434,7 @@ export const webhookChecks: Readonly<Record<string, Check>> = {
   },
 };
 
-/** Those that wait by the clock of the wall. */
+/** These checks wait in real time. */
 export const timedWebhookChecks: Readonly<Record<string, Check>> = {
   "webhook in time": withService(async (api, namespace, service) => {
     const late = async (timeoutSeconds: number, failurePolicy: string) => {

@@ -5,7 +5,7 @@ import { formatTime, parseTime } from "../../../api/time.ts";
 import { createWorkQueue, type Informer, keyOf, type RestClient, runWorkers } from "../../../client/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 
-/** What a pod's containers do. A pod begins with the one that its first image is named after. */
+/** The behaviour of a pod's containers. A pod begins with the one that its first image is named after. */
 export type Behaviour = "pending" | "ready" | "unready" | `crash-${number}` | `exit-${number}`;
 
 /** A deleted pod with this grace period runs on until it is told to exit. */
@@ -20,7 +20,7 @@ export class Kubelet implements AsyncDisposable {
   readonly #client: RestClient;
   readonly #queue;
   readonly #working: Promise<void>;
-  /** By uid. */
+  /** The behaviour that each pod was given, by UID. */
   readonly #told = new Map<string, Behaviour>();
   readonly #reported = new Map<string, Behaviour>();
   readonly #addresses = new Map<string, string>();

@@ -19,9 +19,9 @@ export function infoOf(kind: string): ResourceInfo {
 
 /** The objects of one scenario on one side. */
 export class Scope {
-  /** By `Kind/name`, each with its `kind`. */
+  /** The objects by `Kind/name`, each with its `kind`. */
   readonly objects = new Map<string, KubeObject>();
-  /** By what makes them distinct: repetitions are not compared, since their number depends on timing. */
+  /** The Events by their distinguishing fields. Repetitions are not compared, since their number depends on timing. */
   readonly events = new Map<string, KubeObject>();
   /** Template hashes, which the two sides compute differently, and their placeholders in order of appearance. */
   readonly hashes = new Map<string, string>();

@@ -1,4 +1,7 @@
-/** What scenarios are written in. In manifests and names, `$NS` is the namespace and `$UID(Kind/name)` an object's uid. */
+/**
+ * This module defines the steps of scenarios. In manifests and names, `$NS` is the namespace and `$UID(Kind/name)` an
+ * object's UID.
+ */
 import { isRecord, type Json } from "../../../api/json_value.ts";
 import type { Behaviour } from "./kubelet.ts";
 import type { Snapshot } from "./snapshot.ts";

@@ -7,7 +7,7 @@ import { compareValues, type Difference, mask } from "../compare.ts";
 import type { Scope } from "./observer.ts";
 
 export interface Snapshot {
-  /** By `Kind/name`. A generated name ends in `*`, and those that share it are sorted by content. */
+  /** The objects by `Kind/name`. A generated name ends in `*`, and objects that share it are sorted by content. */
   readonly objects: ReadonlyMap<string, readonly unknown[]>;
   /** `Event Kind/name Type Reason (source): message` */
   readonly events: ReadonlySet<string>;

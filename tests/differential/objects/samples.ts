@@ -11,7 +11,7 @@ export interface Sample {
 }
 
 const directory = new URL("samples/", import.meta.url);
-/** What the samples refer to: created first, and not mutated. */
+/** This file has the objects that the samples refer to. They are created first, and not mutated. */
 const fixtureFile = "fixtures.yaml";
 
 export function loadFixtures(): Sample[] {

@@ -25,7 +25,7 @@ const options = [
   ...[{ apiVersion: "v1", kind: "Pod" }, { unknown: 1 }],
 ];
 
-/** What a delete changes, with the deadline in whole minutes from now. */
+/** Returns the fields that a deletion changes, with the deadline in whole minutes from now. */
 function marks(body: unknown): unknown {
   if (dig(body, "kind") === "Status") return body;
   const meta = (name: string) => dig(body, "metadata", name);

@@ -1,6 +1,6 @@
 import type { KnownDifference } from "../versions.ts";
 
-/** Of the suite `requests`, in the order of docs/differences.md. */
+/** The known differences of the suite `requests`, in the order of docs/differences.md. */
 export const requestDeviations: readonly KnownDifference[] = [
   {
     detail: /^columnDefinitions\[\d+\]\.description: /,

@@ -1,4 +1,4 @@
-/** What the server says of itself. The cases come from Kubernetes's lists, so that nothing of it can be left out. */
+/** These cases compare discovery. They come from Kubernetes's lists, so that nothing can be left out. */
 import { dig, items, record, text, texts } from "../../../api/json_value.ts";
 import type { Server } from "../servers.ts";
 import { type Case, named, only, request, single } from "./case.ts";

@@ -7,7 +7,7 @@ import {
 import { type Case, names, only, parameters, single } from "./case.ts";
 import { core } from "./fixtures.ts";
 
-/** What both versions serve. */
+/** Both versions serve these resources. */
 export const comparable = resources.filter((it) =>
   it !== mutatingAdmissionPolicies && it !== mutatingAdmissionPolicyBindings
 );

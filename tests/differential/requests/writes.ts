@@ -94,7 +94,7 @@ export const writes: readonly Case[] = [
   single("POST", "/api/v1/namespaces/requests-absent/configmaps", { metadata: { name: "a" } }),
   single("POST", `${maps}?dryRun=All`, `{"data":{"a":"${"x".repeat(3 << 20)}"}}`),
   ...comparable.map((info) => single("PATCH", `${pathOf(info, "requests", "absent")}?dryRun=All`, {})),
-  // Which kinds a PUT creates; what is then wrong with the object is another suite's matter.
+  // These cases find the kinds that a PUT creates. Another suite checks the object's validation.
   ...comparable.map((info) =>
     isNotFound(single("PUT", `${pathOf(info, "requests", "absent")}?dryRun=All`, { metadata: { name: "absent" } }))
   ),

@@ -5,9 +5,9 @@ import { createInterface } from "node:readline";
 import * as k8s from "@kubernetes/client-node";
 
 /**
- * What a program does with @kubernetes/client-node, for Deno and Node alike. It prints a line for each step that went
- * well, and takes orders on stdin: after `informer ready` it says which objects it knows whenever it is asked, while the
- * cluster under it dies and comes back.
+ * This program uses @kubernetes/client-node, on Deno and Node alike. It prints a line for each step that succeeded, and
+ * takes orders on stdin: after `informer ready` it lists the objects that it knows whenever it is asked, while the
+ * cluster dies and comes back.
  */
 const namespace = process.argv[2] ?? "default";
 const config = new k8s.KubeConfig();

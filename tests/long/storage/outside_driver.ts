@@ -6,7 +6,7 @@ import { claim, from, image, object, patient, pod, snapshot, type User } from ".
 
 const driver = "io.kubernetes.storage.mock";
 
-/** By name, the paths of those on the PATH. */
+/** Returns the paths of those programs that are on the PATH, by name. */
 export async function outsidePrograms(names: readonly string[]): Promise<Map<string, string>> {
   const found = new Map<string, string>();
   for (const name of names) {

@@ -1,4 +1,4 @@
-/** What else needs volumes and real containers. */
+/** These tests cover the other features that need volumes and real containers. */
 import assert from "node:assert/strict";
 import { image, object, pod, type User } from "./user.ts";
 

@@ -31,7 +31,7 @@ function podOf(name: VolumeBehaviour["pod"], own: readonly Numbered[]): object {
   });
 }
 
-/** What each prints, by its name. */
+/** Returns each behaviour's output, by its name. */
 async function observe(user: User, all: readonly Numbered[]): Promise<Record<string, string>> {
   const seen: Record<string, string> = {};
   for (const [pod, own] of Map.groupBy(all, ({ pod }) => pod)) {

@@ -68,7 +68,7 @@ function draw(random: Prng, name: string, type: FieldType, depth: number): unkno
     }
     case "ref": {
       const fields = depth > depthMax ? [] : [...schemaOf(type.type).fields.values()];
-      // Of a wide structure only a few fields, and required ones more often than not.
+      // A wide structure gets only a few fields, and its required ones more often than not.
       const drawn = fields.filter(({ required }) => required ? random.int(4) > 0 : random.int(fields.length) < 3);
       return Object.fromEntries(drawn.map((field) => [field.name, draw(random, field.name, field.type, depth + 1)]));
     }
@@ -99,7 +99,7 @@ function placesIn(value: unknown, type: FieldType, top: boolean): Place[] {
 export function mutate(object: Json, type: string, random: Prng): void {
   const all = placesIn(object, { kind: "ref", type }, true);
   const present = all.filter(({ holder, field }) => holder[field.name] !== undefined);
-  // What the types promise is what readers do not check.
+  // Required fields are preferred, because readers trust the types and do not check them.
   const promised = present.filter(({ field }) => field.required);
   const how = random.int(5);
   const place = pick(random, [promised, present, present][how] ?? all) ?? pick(random, all);

@@ -3,7 +3,7 @@ import { passing } from "../../../store/bugs.ts";
 import type { Entry, HardState, MemberId, Message, Save } from "../../../store/raft/messages.ts";
 import { Raft, type RaftConfig, type RaftCore } from "../../../store/raft/mod.ts";
 
-/** What a member was told is durable. */
+/** The state that a member was told is durable. */
 interface Durable {
   hardState: HardState;
   snapshotIndex: number;
@@ -136,7 +136,7 @@ export class Observer {
     for (const message of save.messages) this.#sawLeave(id, message); // now, and not before
   }
 
-  /** What a message promises must be durable when it leaves: a crash must not take it back (§5.2, §5.3). */
+  /** A message's promise must be durable when it leaves, so that a crash cannot take it back (§5.2, §5.3). */
   #sawLeave(id: MemberId, message: Message): void {
     const { hardState, snapshotIndex, log } = this.#of(id);
     if (message.kind === "appendAccepted" && message.match > snapshotIndex && !log.has(message.match)) {

@@ -5,7 +5,7 @@ export interface WatchedChange {
   readonly value: string | null;
 }
 
-/** What one watch of the whole key space delivered, however often it had to begin again. */
+/** The changes that one watch of the whole key space delivered, over all its restarts. */
 export interface WatchedStream {
   readonly changes: WatchedChange[];
   /** Before the change at place `at` the watch was told Compacted and began again from revision `from`. */

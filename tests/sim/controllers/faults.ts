@@ -1,4 +1,4 @@
-/** What comes between a controller manager and the API. */
+/** This module injects faults between a controller manager and the API. */
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
 import {
@@ -12,17 +12,20 @@ import type { Random, Timers } from "../../../platform/mod.ts";
 
 /** Chances, each between 0 and 1. */
 export interface Odds {
-  /** Of a change: it never arrives, and the watch ends as expired, so that the informer must list again. */
+  /** The odds that a change never arrives, and the watch ends as expired, so that the informer must list again. */
   readonly dropped: number;
-  /** Of a change, a request or an answer: it takes up to seconds. */
+  /** The odds that a change, a request or a response takes up to seconds. */
   readonly late: number;
-  /** Of a write: it is refused with 409. */
+  /** The odds that a write is refused with 409. */
   readonly conflict: number;
-  /** Of a request: no answer comes, whether or not it was carried out. */
+  /** The odds that a request gets no response, whether or not it was carried out. */
   readonly unanswered: number;
-  /** Of a request other than POST, which no client repeats: it is carried out twice, and the second answer counts. */
+  /**
+   * The odds that a request is carried out twice, and the second response counts. POST is exempt, since no client
+   * repeats it.
+   */
   readonly twice: number;
-  /** Of a write: the process dies just before it. */
+  /** The odds that the process dies just before a write. */
   readonly death: number;
 }
 

@@ -1,4 +1,4 @@
-/** What stories make, and how they look at it. */
+/** This module has the objects that stories create, and the helpers that inspect them. */
 import * as r from "../../../api/resources.ts";
 import type { Pod } from "../../../api/gen/types.ts";
 import { isPodActive, isPodReady } from "../../../api/pods.ts";

@@ -32,7 +32,7 @@ export interface SeedReport {
   readonly stories: readonly string[];
   readonly faults: Readonly<Partial<Record<Fault, number>>>;
   readonly changes: number;
-  /** Of all changes in their order: the same for the same seed. */
+  /** A checksum of all changes in their order, which is the same for the same seed. */
   readonly checksum: number;
 }
 

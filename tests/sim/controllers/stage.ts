@@ -8,14 +8,14 @@ import type { Random } from "../../../platform/mod.ts";
 import type { Machines } from "./machines.ts";
 import { Truth } from "./truth.ts";
 
-/** What a story acts with, in the namespace `default`. The user's own requests meet no faults. */
+/** The tools of a story, in the namespace `default`. The user's own requests meet no faults. */
 export interface Stage {
   readonly truth: Truth;
   readonly client: RestClient;
   /** Names of the local volumes whose data exist. */
   readonly directories: ReadonlySet<string>;
   readonly machines: Machines;
-  /** What GET answers the controllers in the place of an extension API server, by path and query. */
+  /** The responses to the controllers' GETs that stand in for an extension API server, by path and query. */
   readonly served: Map<string, () => unknown>;
   /** Storage drivers, by the path that they listen at. */
   readonly sockets: Map<string, CsiHandlers>;

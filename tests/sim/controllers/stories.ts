@@ -1,4 +1,6 @@
-/** What users do, what must hold at every revision meanwhile, and how it must end whatever the faults. */
+/**
+ * Each story has a user's actions, the invariants of every revision meanwhile, and the end state whatever the faults.
+ */
 import * as r from "../../../api/resources.ts";
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Service, ServiceCIDR } from "../../../api/gen/types.ts";
 import { dig, items } from "../../../api/json_value.ts";

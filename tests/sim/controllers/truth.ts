@@ -8,7 +8,7 @@ import { keyOf } from "../../../client/mod.ts";
 /** One object's step; `before` or `after` is undefined where it comes or goes. */
 export type Listener<T> = (before: T | undefined, after: T | undefined) => void;
 
-/** What the store holds, revision by revision, read past the apiserver. Objects are named `namespace/name`. */
+/** The store's content, revision by revision, read past the apiserver. Objects are named `namespace/name`. */
 export class Truth {
   /** Changes so far, and a checksum of them all. Leases, which are renewed for ever, are left out. */
   changes = 0;

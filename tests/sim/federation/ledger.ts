@@ -44,7 +44,7 @@ export class Ledger {
   deletions = 0;
   readonly #members: readonly string[];
   readonly #stores = new Map<string, Map<string, Stored>>();
-  /** By `MEMBER NAME`: when a namespace or a CRD began to terminate. */
+  /** The time at which a namespace or a CRD began to terminate, by `MEMBER NAME`. */
   readonly #cascades = new Map<string, number>();
 
   constructor(members: readonly string[]) {

@@ -25,7 +25,7 @@ function available(generation: number, replicas: number, more: Json = {}) {
   return settle(status(web, { ...counts, ...more }), count("Pod/*", replicas), count("Pod/*", replicas, staying));
 }
 
-/** Its pods are placed by name, so that they need not wait for volumes. */
+/** The set's pods are placed by name, so that they need not wait for volumes. */
 function withClaims(spec: Json): Json {
   const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: claimSpec({ storageClassName: "" }) }];
   return statefulSet({ volumeClaimTemplates, template: template("ready", { nodeName: "node-a" }), ...spec });
