@@ -83,7 +83,8 @@ function reachOf(kind: string, object: KubeObject, ownNamespace: string, catalog
   const takesAlong = dig(spec, "propagateDeps") === true ||
     object.metadata?.annotations?.[dependenciesAnnotation] !== undefined;
   return selectors.flatMap((selector) => {
-    const [, group = ""] = text(dig(selector, "apiVersion")).split("/").reverse();
+    // The group ends at the first slash, as it does for the hub's controllers.
+    const group = /^([^/]*)\//.exec(text(dig(selector, "apiVersion")))?.[1] ?? "";
     const info = catalog.resources.find((each) => each.group === group && each.kind === dig(selector, "kind"));
     const isClusterScoped = info?.namespaced === false;
     // A namespaced policy never selects a cluster-scoped object.

@@ -63,7 +63,9 @@ const propagationPolicy = about(
 );
 const overridePolicy = about("Changes objects on their way to a member.", object({ "spec!": overrideSpec }));
 
-const reference = object({ "apiVersion!": string, "kind!": string, namespace: string, "name!": string, uid: string });
+/** A slash would make the reference's template key that of another object. */
+const keyPart = text(1_024, "[^/]+");
+const reference = object({ "apiVersion!": string, "kind!": keyPart, namespace: string, "name!": keyPart, uid: string });
 
 // Only the hub's controllers write bindings and Works, and they write many: the schemas have just what is read unchecked.
 const binding = about(

@@ -62,6 +62,8 @@ Deno.test("a hub does nothing for a user that the user may not do", async (t) =>
       write(dev, propagationPolicies, { resourceSelectors: [deployment], propagateDeps: true }),
       lacking("configmaps"),
     );
+    const disguised = { apiVersion: "rbac.authorization.k8s.io/apps/v1", kind: "Role" };
+    await assert.rejects(write(dev, propagationPolicies, { resourceSelectors: [disguised] }), lacking("roles"));
     const later = { apiVersion: "example.com/v1", kind: "DefinedLater" };
     await assert.rejects(write(dev, propagationPolicies, { resourceSelectors: [later] }), lacking("\\*"));
     const operator = await user("operator", "deployments", "clusterpropagationpolicies");
