@@ -73,22 +73,6 @@ Deno.test("commands keep what the manual says that they keep", async (t) => {
     assert.deepEqual(await Deno.readFile(files.backup), before);
   });
 
-  await t.step(
-    "a restore whose pods are not Ready again exits with 3, and keeps the cluster and its logs",
-    async () => {
-      // The annotation is read when a container starts, which then fails.
-    await test.ok("annotate", "pods", "--all", "sauropod.dev/exit-after=never");
-      await test.clusterOk("backup", "save", files.backup);
-      await Deno.writeTextFile(`${root}/logs/earlier.log`, "");
-      const { code, stderr } = await test.cluster(["backup", "restore", files.backup, "--wait", "30s"], {
-        timeoutMs: 180_000,
-      });
-      assert.deepEqual([code, /pods are not Ready again/.test(stderr)], [3, true], stderr);
-      assert.ok(exists(`${root}/logs/earlier.log`));
-      await assertIntact(test);
-    },
-  );
-
   await t.step("down goes ahead beside a command that hangs, and keeps images and scheduled backups", async () => {
     const scheduled = `${test.home}/clusters/.backups/default/kept.backup`;
     await Deno.mkdir(`${test.home}/clusters/.backups/default`, { recursive: true });
@@ -99,4 +83,30 @@ Deno.test("commands keep what the manual says that they keep", async (t) => {
     assert.deepEqual([exists(root), exists(scheduled)], [false, true]);
     assert.match(await test.clusterOk("image", "ls"), /app/);
   });
+});
+
+Deno.test("a restore whose pods are not Ready again exits with 3, and keeps the cluster and its logs", async () => {
+  await using test = await TestHome.make();
+  const [backup, needed, log] = [
+    `${test.home}/backup`,
+    `${test.home}/needed`,
+    `${test.home}/clusters/default/logs/earlier.log`,
+  ];
+  await Deno.writeTextFile(needed, "");
+  await test.clusterOk("up", "--all-in-one", "--control-planes", "1", "--workers", "1", "--runtime", "process");
+  await test.apply(`
+apiVersion: v1
+kind: Pod
+metadata: { name: p }
+spec:
+  containers:
+    - { name: c, image: "sauropod.dev/host:1", command: [sleep, "1000"], readinessProbe: { exec: { command: [cat, "${needed}"] } } }
+`);
+  await test.ok("wait", "--for=condition=Ready", "pod/p", "--timeout=90s");
+  await test.clusterOk("backup", "save", backup);
+  await Deno.remove(needed);
+  await Deno.writeTextFile(log, "");
+  const { code, stderr } = await test.cluster(["backup", "restore", backup, "--wait", "25s"], { timeoutMs: 180_000 });
+  assert.deepEqual([code, /pods are not Ready again: default\/p/.test(stderr), exists(log)], [3, true, true], stderr);
+  await test.ok("get", "pod", "p");
 });
