@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { fromUtf8 } from "../../base/bytes.ts";
+import { until } from "../../platform/deno/test_wait.ts";
 import { parseLogLine } from "../core/cri_log.ts";
 import { type ContainerConfig, type ContainerRuntime, RuntimeError, type SandboxConfig } from "./types.ts";
 
 /** A runtime as the contract suite needs it. `make` gives a fresh one each time, over the same data when asked. */
 export interface RuntimeUnderTest {
   readonly runtime: ContainerRuntime;
-  /** A command that runs until it is told to end. */
+  /** A command that prints a line once it handles SIGTERM, and then runs until it gets that. */
   readonly longCommand: readonly string[];
   readonly image: string;
   cleanUp(): Promise<void>;
@@ -36,6 +37,14 @@ export function containerConfig(
     terminationMessagePath: "/dev/termination-log",
     ...over,
   };
+}
+
+/** A container's first process loses a signal that arrives before it has a handler, so tests wait for its first line. */
+async function untilPrinted(runtime: ContainerRuntime, id: string): Promise<void> {
+  await until(async () => {
+    await runtime.flushLog(id);
+    return (await runtime.readLog(id, null)).bytes.length > 0;
+  }, { description: "the container has printed a line" });
 }
 
 /** The promises every runtime keeps. */
@@ -90,6 +99,7 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
     const running = (await runtime.listContainers(uid))[0];
     assert.equal(running?.state, "running");
     assert.ok(running.startedAtMs >= running.createdAtMs);
+    await untilPrinted(runtime, id);
     await runtime.stopContainer(id, 5000);
     const ended = (await runtime.listContainers(uid))[0];
     assert.equal(ended?.state, "exited");
@@ -115,10 +125,11 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
     const sandbox = await runtime.runPodSandbox(sandboxConfig());
     const id = await runtime.createContainer(sandbox.id, containerConfig(under));
     await runtime.startContainer(id);
+    await untilPrinted(runtime, id);
     await runtime.stopContainer(id, 5000);
     await runtime.flushLog(id);
     const first = await runtime.readLog(id, null);
-    for (const line of fromUtf8(first.bytes).split("\n").filter((each) => each !== "")) {
+    for (const line of fromUtf8(first.bytes).trimEnd().split("\n")) {
       assert.notEqual(parseLogLine(new TextEncoder().encode(line + "\n")), null, line);
     }
     assert.equal((await runtime.readLog(id, first.cursor)).bytes.length, 0);

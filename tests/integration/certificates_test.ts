@@ -10,6 +10,7 @@ import { createMetrics } from "../../platform/metrics.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { inProcess } from "./in_process.ts";
+import { trackCrypto } from "./tracked_crypto.ts";
 import { type Kubectl, withKubectl } from "./kubectl.ts";
 
 const ecdsa = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
@@ -91,11 +92,11 @@ function startControllers(server: TestServer): Component {
 
 /** Lets virtual time pass, with turns of the event loop in between for what the runtime itself does (crypto, streams). */
 async function until(server: TestServer, what: string, holds: () => Promise<boolean>): Promise<void> {
+  using tracked = trackCrypto();
   for (let turn = 0; turn < 600; turn++) {
     if (await holds()) return;
     await server.time.advance(20);
-    await new Promise((resolve) => setTimeout(resolve, 0));
-    await settle();
+    await tracked.idle();
   }
   assert.fail(`never: ${what}`);
 }

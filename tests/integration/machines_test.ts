@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
-import { settle, start, type TestServer } from "../../apiserver/testing.ts";
+import { start, type TestServer } from "../../apiserver/testing.ts";
 import { createRestClient, type RestClient, type Transport } from "../../client/mod.ts";
 import { silentLog, testRandom } from "../../client/testing.ts";
 import { requestCertificate } from "../../cluster/machines/certificates.ts";
@@ -17,31 +17,13 @@ import { certificates } from "../../platform/deno/mod.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import type { Timers } from "../../platform/mod.ts";
 import { inProcess } from "./in_process.ts";
+import { trackCrypto } from "./tracked_crypto.ts";
 
 const shared = { clusterId: "id", controlPlanes: 1, timers: "fast", slice: 64, addOns: [] } as const;
 const day = 86_400_000;
 
 function clientOf(transport: Transport) {
   return createRestClient(transport, { encoding: "json", userAgent: "test" });
-}
-
-/**
- * Web Crypto works on other threads, in real time. If virtual time ran on meanwhile, a busy machine would make a
- * signature take longer than anybody waits for it.
- */
-function trackCrypto(): Disposable & { readonly underWay: Set<Promise<unknown>> } {
-  const underWay = new Set<Promise<unknown>>();
-  const methods = ["generateKey", "importKey", "exportKey", "sign", "verify", "digest"] as const;
-  for (const name of methods) {
-    const original = crypto.subtle[name];
-    Reflect.set(crypto.subtle, name, (...args: unknown[]) => {
-      const result: Promise<unknown> = Reflect.apply(original, crypto.subtle, args);
-      const ended: Promise<unknown> = result.catch(() => {}).finally(() => underWay.delete(ended));
-      underWay.add(ended);
-      return result;
-    });
-  }
-  return { underWay, [Symbol.dispose]: () => methods.forEach((name) => Reflect.deleteProperty(crypto.subtle, name)) };
 }
 
 /** Returns the result of the work, and lets virtual time pass meanwhile. */
@@ -52,11 +34,7 @@ async function during<T>({ time }: TestServer, work: () => Promise<T>): Promise<
   settled.catch(() => {});
   for (let turn = 0; turn < 2_000 && !isDone; turn++) {
     await time.advance(20);
-    do {
-      await Promise.all(tracked.underWay);
-      await new Promise((resolve) => setTimeout(resolve, 0));
-      await settle();
-    } while (tracked.underWay.size > 0);
+    await tracked.idle();
   }
   assert.ok(isDone, "it ends");
   return await settled;

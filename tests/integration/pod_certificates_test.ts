@@ -16,6 +16,7 @@ import { certificates, selfSigned } from "../../platform/deno/mod.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import { testRandom } from "../../platform/testing.ts";
 import { inProcess } from "./in_process.ts";
+import { trackCrypto } from "./tracked_crypto.ts";
 
 const featureGates = ["ClusterTrustBundle", "PodCertificateRequest"] as const;
 const hourMs = 3_600_000;
@@ -28,6 +29,7 @@ const source = {
 };
 
 Deno.test("trust bundles and pods' certificates", async (t) => {
+  using tracked = trackCrypto();
   await using server = await start({ certificates, config: { kinds: kindsWith(featureGates) } });
   const { time } = server;
   const as = (commonName: string, ...organizations: string[]) =>
@@ -47,8 +49,10 @@ Deno.test("trust bundles and pods' certificates", async (t) => {
         volumes: [{ name: "v", projected: { sources } }],
       },
     });
-  /** Keys are made by other threads, so real time must pass too. */
-  const pause = () => time.advance(20).then(() => new Promise<void>((resolve) => setTimeout(resolve, 2)));
+  async function pause(): Promise<void> {
+    await time.advance(20);
+    await tracked.idle();
+  }
   async function eventually<T>(work: () => Promise<T>): Promise<T> {
     for (let tries = 0;; tries++) {
       try {

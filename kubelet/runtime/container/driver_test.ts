@@ -16,7 +16,7 @@ import type { LocalRuntime } from "../local/runtime.ts";
 import { createContainerRuntime } from "./driver.ts";
 
 const image = "docker.io/library/busybox:1";
-const under = { image, longCommand: ["sh", "-c", 'trap "exit 143" TERM; while :; do sleep 0.05; done'] };
+const under = { image, longCommand: ["sh", "-c", 'trap "exit 143" TERM; echo started; while :; do sleep 0.05; done'] };
 
 /** A store that has one image. */
 function storeOf(layer: string): ImageStore {

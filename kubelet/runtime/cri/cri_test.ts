@@ -9,18 +9,20 @@ Deno.test(
   skipIf(containerdMissing(), "the cri runtime keeps the contract, on a containerd of its own"),
   async () => {
     const directory = await Deno.makeTempDir({ prefix: "cri-" });
+    // Cgroups are the whole machine's, and another checkout may run this test at the same time.
+    const cluster = `cri-test-${Deno.pid}`;
     const disk = createDisk();
     try {
       const suite = new URL("test_containerd.ts", import.meta.url).pathname;
       const args = ["test", "--allow-all", "--no-check", "--unstable-net", suite];
-      const env = { CRI_TEST_DIRECTORY: directory, NO_COLOR: "1" };
+      const env = { CRI_TEST_DIRECTORY: directory, CRI_TEST_CLUSTER: cluster, NO_COLOR: "1" };
       const { success, stdout, stderr } = await inOwnNamespaces(Deno.execPath(), args, env);
       const decoder = new TextDecoder();
       assert.ok(success, decoder.decode(stdout) + decoder.decode(stderr));
     } finally {
       await Deno.remove(directory, { recursive: true });
       const cgroups = await openCgroups({ disk, timers: createTimers(), signal: () => Promise.resolve() });
-      await cgroups.removeTree(podCgroup({ cluster: "cri-test" }));
+      await cgroups.removeTree(podCgroup({ cluster }));
     }
   },
 );

@@ -10,10 +10,11 @@ import { createCriRuntime, type CriRuntime } from "./runtime.ts";
 import { startContainerd, testImage, testPodCidr } from "./testing.ts";
 
 const directory = Deno.env.get("CRI_TEST_DIRECTORY") ?? "";
+const cluster = Deno.env.get("CRI_TEST_CLUSTER") ?? "";
 const address = await startContainerd(directory);
 const platform = createDenoPlatform({ component: "kubelet", logLevel: "error" });
 
-const parts = { address, cluster: "cri-test", dialHttp2: http2.dial };
+const parts = { address, cluster, dialHttp2: http2.dial };
 
 function under(node = "w1"): RuntimeUnderTest & { readonly runtime: CriRuntime } {
   const config = { dataDirectory: `${directory}/${node}`, podCidr: testPodCidr, nodeAddress: "127.0.0.1", node };
@@ -21,7 +22,7 @@ function under(node = "w1"): RuntimeUnderTest & { readonly runtime: CriRuntime }
   return {
     runtime,
     // The first process of a container is sent no signal that it does not ask for.
-    longCommand: ["sh", "-c", "echo started; trap 'exit 143' TERM; sleep 1000 & wait"],
+    longCommand: ["sh", "-c", "trap 'exit 143' TERM; echo started; sleep 1000 & wait"],
     image: testImage,
     cleanUp: () => Promise.resolve(),
   };
@@ -129,7 +130,7 @@ Deno.test("isolation holds: user, capabilities, a root that cannot be written to
     assert.match(log, /NoNewPrivs:\t1/);
     assert.match(log, /Seccomp:\t2/);
     const { podUid: uid } = sandboxConfig();
-    const path = podCgroup({ cluster: "cri-test", node: "w1", pod: { uid, qosClass: "BestEffort" }, container: id });
+    const path = podCgroup({ cluster, node: "w1", pod: { uid, qosClass: "BestEffort" }, container: id });
     const limit = () => Deno.readTextFileSync(`/sys/fs/cgroup/memory/${path}/memory.limit_in_bytes`).trim();
     if (Deno.lstatSync("/sys/fs/cgroup/memory").isDirectory) {
       assert.equal(limit(), String(64 * 1024 ** 2));
@@ -177,6 +178,6 @@ Deno.test("removeCriPods() leaves nothing of a cluster that runs, and the pods o
     await removeCriPods(parts, platform);
     await removeCriPods(parts, platform);
     assert.deepEqual([await runtime.listContainers(), await runtime.listPodSandboxes()], [[], []]);
-    assert.equal(await platform.disk.stat(`/sys/fs/cgroup/memory/${podCgroup({ cluster: "cri-test" })}`), null);
+    assert.equal(await platform.disk.stat(`/sys/fs/cgroup/memory/${podCgroup({ cluster })}`), null);
   });
 });

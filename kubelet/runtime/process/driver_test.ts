@@ -8,7 +8,7 @@ import type { LocalRuntime } from "../local/runtime.ts";
 import { createProcessRuntime } from "./driver.ts";
 
 const image = "sauropod.dev/host:1";
-const longCommand = ["sleep", "1000"];
+const longCommand = ["sh", "-c", "echo started; exec sleep 1000"];
 const under = { image, longCommand };
 
 function make(dataDirectory: string): LocalRuntime {
@@ -48,6 +48,13 @@ async function started(runtime: LocalRuntime, command: string[], env: Record<str
   const id = await runtime.createContainer(sandbox.id, containerConfig(under, { command, env }));
   await runtime.startContainer(id);
   return id;
+}
+
+function logged(runtime: LocalRuntime, id: string, pattern: RegExp): Promise<RegExpExecArray> {
+  return until(async () => {
+    await runtime.flushLog(id);
+    return pattern.exec(fromUtf8((await runtime.readLog(id, null)).bytes));
+  }, { description: `the log has ${pattern}` });
 }
 
 async function exited(runtime: LocalRuntime, id: string) {
@@ -91,11 +98,7 @@ Deno.test("the process runtime reports 137 for a program that was killed", () =>
 Deno.test("the process runtime: stopContainer() kills what ignores SIGTERM when the grace is over", () =>
   withRuntime(async (runtime) => {
     const id = await started(runtime, ["sh", "-c", 'trap "" TERM; echo ready; sleep 1000 & wait; sleep 1000']);
-    for (;;) {
-      await runtime.flushLog(id);
-      if ((await runtime.readLog(id, null)).bytes.length > 0) break;
-      await Promise.resolve();
-    }
+    await logged(runtime, id, /ready/);
     await runtime.stopContainer(id, 50);
     assert.equal((await exited(runtime, id))?.exitCode, 137);
   }));
@@ -201,11 +204,7 @@ Deno.test("the process runtime: removePodSandbox() also ends a process that left
       "-c",
       "setsid sleep 999 </dev/null >/dev/null 2>&1 & echo $!; exec sleep 1000",
     ]);
-    let pid = "";
-    while (pid === "") {
-      await runtime.flushLog(id);
-      pid = /F (\d+)$/m.exec(fromUtf8((await runtime.readLog(id, null)).bytes))?.[1] ?? "";
-    }
+    const [, pid] = await logged(runtime, id, /F (\d+)$/m);
     for (const sandbox of await runtime.listPodSandboxes()) await runtime.removePodSandbox(sandbox.id);
     // The killed process may still be waited for by whoever adopted it.
     const state = await Deno.readTextFile(`/proc/${pid}/stat`).then((text) => text.split(" ")[2], () => "gone");
@@ -222,11 +221,7 @@ Deno.test("the echo image answers on its pod's address and ends on SIGTERM with 
       env: { POD_IP: sandbox.ip, POD_NAME: "web-1" },
     });
     await runtime.startContainer(id);
-    let log = "";
-    while (!log.includes("listens on")) {
-      await runtime.flushLog(id);
-      log = fromUtf8((await runtime.readLog(id, null)).bytes);
-    }
+    await logged(runtime, id, /listens on/);
     const client = createDenoPlatform({ component: "test" }).network.http.client({});
     const response = await client.fetch(`http://${sandbox.ip}:8080/a?b=c`, { headers: { accept: "application/json" } });
     const facts = await response.json();
@@ -248,7 +243,9 @@ Deno.test("the process runtime: stats() counts the processor time of a container
     const idle = await start("idle", longCommand);
     const busy = await start("busy", ["sh", "-c", "setsid sh -c 'ulimit -t 5; while :; do :; done' & exec sleep 1000"]);
     const of = async (id: string) => (await runtime.stats?.())?.containers.find((each) => each.id === id);
-    for (let tries = 0; ((await of(busy))?.cpuMicros ?? 0) < 200_000; tries++) assert.ok(tries < 5_000);
+    await until(async () => ((await of(busy))?.cpuMicros ?? 0) >= 200_000, {
+      description: "the child has used 200 ms",
+    });
     assert.ok(((await of(idle))?.cpuMicros ?? Infinity) < 100_000);
     assert.ok(((await of(idle))?.memory?.workingSetBytes ?? 0) > 0);
     assert.ok(((await runtime.stats?.())?.sandboxes[0]?.cpuMicros ?? 0) >= 200_000);
