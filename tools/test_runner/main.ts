@@ -51,8 +51,16 @@ async function runAndPrint(job: Job, signal: AbortSignal): Promise<Counts> {
   for (const [file, seconds] of job.files.length > 1 ? secondsByFile : []) {
     if (seconds >= notableSeconds) console.log(`${seconds.toFixed(0).padStart(11)} s    ${file}`);
   }
-  if (!succeeded) console.log(failureOf(output));
+  if (!succeeded) console.log(`${failureOf(output)}\n${await keepLog(job, output)}`);
   return counts;
+}
+
+/** A failure that is rare may not come again, so its whole output stays. @returns a sentence that says where */
+async function keepLog(job: Job, output: string): Promise<string> {
+  const directory = `${repositoryRoot()}/.cache/failed-tests`;
+  const path = `${directory}/${job.name.replaceAll(/\W+/g, "-")}${Date.now()}.log`;
+  return await Deno.mkdir(directory, { recursive: true }).then(() => Deno.writeTextFile(path, output))
+    .then(() => `The whole output is in ${path}`, (error) => `The output could not be kept: ${error}`);
 }
 
 async function runAll(jobs: readonly Job[], cores: number, signal: AbortSignal): Promise<Map<Job, Counts>> {
