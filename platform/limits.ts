@@ -11,6 +11,9 @@ export const readBufferBytes = 256 * 1024;
 export const firstReadBufferBytes = 16 * 1024;
 /** How long a frame connection that was closed on purpose may take to hand its queue to the kernel. */
 export const closeFlushMs = 1000;
+/** A frame connection is closed when a write takes this long, beyond the time that its bytes need at the slowest rate. */
+export const stalledWriteMs = 20_000;
+export const slowestBytesPerMs = 10;
 /** How long a client that reads slowly may take for the last bytes of a TLS connection that the server has closed. */
 export const slowReaderMs = 30_000;
 /** The head of a request that asks to be upgraded, or of the answer; and what is kept of the text of a refusal. */
@@ -31,6 +34,8 @@ export const maxUnreadUpgradedBytes = 256 * 1024;
 export const maxChainLength = 8;
 /** How long a TLS handshake may take before the socket is dropped. */
 export const handshakeTimeoutMs = 10_000;
+/** How long a server may take to accept a WebSocket. */
+export const webSocketOpenMs = 60_000;
 /** How long a closing HTTP listener waits for handlers that have not answered yet. */
 export const drainMs = 500;
 /** How long a closing HTTP listener leaves the last answers to reach the wire. */
@@ -76,3 +81,20 @@ export const maxTraceBatchSpans = 512;
 export const maxTraceFileBytes = 32 * 1024 * 1024;
 /** A client hands an answer of up to so many bytes over whole; a longer one as it comes. */
 export const http2GatheredAnswerBytes = 1024 * 1024;
+/** How a log counts the lines that repeat (log_repeats.ts). */
+export const logRepeatLimits = {
+  /** Lines of one series that are written before the rest is counted. */
+  lines: 20,
+  /** The first count is written after a minute, the second ten minutes later, and the others hourly. */
+  firstCountMs: 60_000,
+  secondCountMs: 600_000,
+  laterCountsMs: 3_600_000,
+  /** A series ends after so long without a line. It is above the longest back-off, the kubelet's five minutes. */
+  quietMs: 360_000,
+  sweepMs: 10_000,
+  /** Series that are remembered: in all, and for one warning or error. */
+  series: 256,
+  seriesPerMessage: 16,
+  /** Lines that begin with so many equal characters are equal. */
+  comparedChars: 1_024,
+} as const;

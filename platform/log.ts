@@ -1,4 +1,6 @@
-import type { Log, LogFields } from "./mod.ts";
+import { logRepeatLimits } from "./limits.ts";
+import { type LogRecord, LogRepeats } from "./log_repeats.ts";
+import type { Log, LogFields, Platform } from "./mod.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
@@ -9,6 +11,8 @@ export interface LogOptions {
   readonly level: LogLevel;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
+  /** Times the counts of repeated lines. Default: `now`. */
+  readonly monotonic?: () => number;
   readonly sink: (line: string) => void;
 }
 
@@ -26,23 +30,40 @@ function line(record: Readonly<Record<string, unknown>>): string {
     return JSON.stringify(record, plain);
   } catch (error) {
     // A cycle in a field must not take down the component that wanted to say something.
-    return JSON.stringify({ time: record.time, level: record.level, msg: record.msg, logError: String(error) });
+    return JSON.stringify({ level: record.level, msg: record.msg, logError: String(error) });
   }
 }
 
-/** One JSON object a line: time (RFC 3339), level, component, msg, then the fields. */
-export function createLog(options: LogOptions, bound: LogFields = {}): Log {
+/**
+ * One JSON object a line: time (RFC 3339), level, component, msg, then the fields. Above the level `debug`, a line that
+ * repeats is counted ({@linkcode LogRepeats}).
+ */
+export function createLog(options: LogOptions): Log {
+  const { component, now, monotonic = now, sink } = options;
   const threshold = order.indexOf(options.level);
-  function write(level: LogLevel, msg: string, fields: LogFields | undefined): void {
+  const emit = (text: string) => sink(`{"time":"${new Date(now()).toISOString()}",${text.slice(1)}`);
+  const repeats = new LogRepeats((record) => emit(line(record)));
+  function write(level: LogLevel, msg: string, bound: LogFields, fields: LogFields | undefined): void {
     if (order.indexOf(level) < threshold) return;
-    const time = new Date(options.now()).toISOString();
-    options.sink(line({ time, level, component: options.component, msg, ...bound, ...fields }));
+    const record: LogRecord = { level, component, msg, ...bound, ...fields };
+    const text = line(record);
+    if (level === "debug" || repeats.admit(record, text, monotonic())) emit(text);
   }
-  return {
-    debug: (message, fields) => write("debug", message, fields),
-    info: (message, fields) => write("info", message, fields),
-    warn: (message, fields) => write("warn", message, fields),
-    error: (message, fields) => write("error", message, fields),
-    with: (fields) => createLog(options, { ...bound, ...fields }),
-  };
+  const logWith = (bound: LogFields): Log => ({
+    debug: (message, fields) => write("debug", message, bound, fields),
+    info: (message, fields) => write("info", message, bound, fields),
+    warn: (message, fields) => write("warn", message, bound, fields),
+    error: (message, fields) => write("error", message, bound, fields),
+    with: (fields) => logWith({ ...bound, ...fields }),
+    writeCounts: (which) => repeats.writeCounts(which === "all" ? Infinity : monotonic()),
+  });
+  return logWith({});
+}
+
+/** Writes the counts of repeated lines when they are due, also while nothing else is logged. It never stops. */
+export function keepWritingCounts({ log, timers }: Pick<Platform, "log" | "timers">): void {
+  timers.schedule(logRepeatLimits.firstCountMs, () => {
+    log.writeCounts?.("due");
+    keepWritingCounts({ log, timers });
+  });
 }

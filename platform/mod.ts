@@ -222,6 +222,8 @@ export interface Log {
   error(message: string, fields?: LogFields): void;
   /** The same log with `fields` on every line. */
   with(fields: LogFields): Log;
+  /** Writes the counts of lines that were left out as repeats: those that are due, or all before the process ends. */
+  writeCounts?(which: "due" | "all"): void;
 }
 
 export interface Counter {

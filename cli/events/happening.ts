@@ -53,11 +53,13 @@ export function readLogLine(line: string): TimelineEvent | null {
   if (story === undefined && !/"level":"(warn|error)"/.test(line)) return null;
   const fields = parseRecord(line);
   if (fields === null) return null;
-  const { time, level: _, component, msg, ...rest } = fields;
+  const { time, level: _, component, msg, repeats, ...rest } = fields;
   const at = Date.parse(String(time));
   if (Number.isNaN(at)) return null;
   const says = story === undefined ? `${msg}${wordsOf(rest)}` : story.tell(fields);
-  return says === null ? null : { at, kind: story?.kind ?? "warning", source: String(component), says };
+  if (says === null) return null;
+  const times = repeats === undefined ? "" : ` (repeats: ${repeats})`;
+  return { at, kind: story?.kind ?? "warning", source: String(component), says: says + times };
 }
 
 function wordsOf(fields: Fields): string {

@@ -18,7 +18,7 @@ import { createProcesses } from "./processes.ts";
 import { createRandom } from "./random.ts";
 import { createStreams } from "./streams.ts";
 
-export type { LogLevel } from "../log.ts";
+export { keepWritingCounts, type LogLevel } from "../log.ts";
 export { createDisk } from "./disk.ts";
 export { gatherEntropy } from "./entropy.ts";
 export { byteConnection } from "./streams.ts";
@@ -80,6 +80,7 @@ export function createDenoPlatform(options: DenoPlatformOptions): Platform {
     component: options.component,
     level: options.logLevel ?? "info",
     now: clock.now,
+    monotonic: clock.monotonic,
     sink: options.logSink ?? writeStderr,
   });
   const timers = createTimers();
