@@ -41,6 +41,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   readonly #deps: InformerDeps;
   readonly #cache: ObjectCache<T>;
   readonly #handlers: InformerHandlers<T>[] = [];
+  /** Made once, because each race leaves a listener on the signal. */
+  #syncedOrStopped: Promise<void> | undefined;
   readonly #stop = new AbortController();
   readonly #resolveSynced: () => void;
   /** Made at the first failure. */
@@ -123,7 +125,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   }
 
   async caughtUp(): Promise<void> {
-    await Promise.race([this.synced, aborted(this.#stop.signal)]);
+    await (this.#syncedOrStopped ??= Promise.race([this.synced, aborted(this.#stop.signal)]));
     const { metadata } = await this.#client.list<T>(this.#info, { ...this.#selection(), limit: 1 });
     await this.#waitFor(metadata.resourceVersion ?? "");
   }

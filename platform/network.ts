@@ -50,7 +50,7 @@ export interface FrameConnection {
    * @param mayWait it may wait for another frame until this turn of the event loop has run all its microtasks
    */
   send(frame: Uint8Array, mayWait?: boolean): void;
-  /** Bytes queued and not yet taken by the kernel. The caller bounds it. */
+  /** Bytes queued and not yet taken by the kernel. The caller bounds it. A peer that stops reading is disconnected. */
   readonly bufferedBytes: number;
   close(): void;
 }

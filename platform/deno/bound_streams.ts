@@ -1,9 +1,8 @@
 import { once } from "node:events";
 import { connect } from "node:net";
-import { emptyBytes } from "../../base/bytes.ts";
 import { parseAddress } from "../address.ts";
 import { type Address, type ByteConnection, NetworkError } from "../mod.ts";
-import { TlsBytes } from "./upgraded.ts";
+import { socketBytes } from "./upgraded.ts";
 
 /** Connects from a chosen local address, which node:net can do and Deno's own sockets cannot. */
 export async function dialFrom(localAddress: string, address: Address, signal?: AbortSignal): Promise<ByteConnection> {
@@ -19,8 +18,5 @@ export async function dialFrom(localAddress: string, address: Address, signal?: 
     throw new NetworkError(`Cannot dial ${address}: ${String(error)}`, { cause: error, notSent: true });
   }
   const flow = { stop: () => void socket.pause(), start: () => void socket.resume() };
-  const connection = new TlsBytes(socket, flow, emptyBytes);
-  // A caller that closes during a write has given up on the other end.
-  connection.close = () => void (socket.writableLength > 0 ? socket.destroy() : socket.destroySoon());
-  return connection;
+  return socketBytes(socket, flow);
 }

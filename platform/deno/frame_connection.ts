@@ -1,5 +1,5 @@
 import { invariant } from "../../base/assert.ts";
-import { closeFlushMs, maxCoalescedFrameBytes, maxFrameBytes } from "../limits.ts";
+import { closeFlushMs, maxCoalescedFrameBytes, maxFrameBytes, slowestBytesPerMs, stalledWriteMs } from "../limits.ts";
 import { type Address, type FrameConnection, NetworkError, type PeerIdentity } from "../mod.ts";
 import { FramePacker, FrameReader } from "./framing.ts";
 import { nodeProcess } from "./node_process.ts";
@@ -10,6 +10,7 @@ export interface FrameConnectionOptions {
   readonly remote: Address;
   /** Called before the connection's own `onClose`. */
   readonly onClosed?: () => void;
+  readonly monotonic?: () => number;
 }
 
 /** Frames over a wire. What is sent together leaves together, in the next microtask. */
@@ -25,6 +26,12 @@ export class WireFrameConnection implements FrameConnection {
   #queue: Uint8Array[] = [];
   #bufferedBytes = 0;
   #flushing = false;
+  /**
+   * After this the peer counts as gone. Its queue would grow for as long as it is away, and far beyond `bufferedBytes`: each
+   * small frame keeps a whole block of a `BytePool` alive.
+   */
+  #writeDeadlineMs = Infinity;
+  readonly #now: () => number;
   /** A flush is due at the end of this turn. */
   #waiting = false;
   #state: "open" | "closing" | "closed" = "open";
@@ -33,6 +40,7 @@ export class WireFrameConnection implements FrameConnection {
 
   constructor(wire: Wire, options: FrameConnectionOptions) {
     this.#wire = wire;
+    this.#now = options.monotonic ?? (() => performance.now());
     this.peer = options.peer;
     this.remote = options.remote;
     this.#onClosed = options.onClosed ?? (() => {});
@@ -49,6 +57,9 @@ export class WireFrameConnection implements FrameConnection {
   send(frame: Uint8Array, mayWait = false): void {
     if (this.#state !== "open") return;
     invariant(frame.length <= maxFrameBytes, `A frame of ${frame.length} bytes is over the maximum`);
+    if (this.#flushing && this.#now() > this.#writeDeadlineMs) {
+      return this.#finish(new NetworkError("Connection lost: the other end has stopped reading"));
+    }
     this.#queue.push(frame);
     this.#bufferedBytes += frame.length + 4;
     if (!mayWait) return this.#flushSoon();
@@ -82,16 +93,17 @@ export class WireFrameConnection implements FrameConnection {
         this.#queue = [];
         for (let at = 0; at < frames.length;) {
           const { bytes, large, next } = this.#packer.pack(frames, at);
-          await this.#wire.write(bytes);
+          await this.#write(bytes);
           this.#bufferedBytes -= bytes.length;
           if (large !== null) {
-            await this.#wire.write(large);
+            await this.#write(large);
             this.#bufferedBytes -= large.length;
           }
           at = next;
         }
       }
       this.#flushing = false;
+      this.#writeDeadlineMs = Infinity;
       if (this.#state === "closing") this.#finish();
     } catch (error) {
       // Dropping the rest keeps the promise of bufferedBytes; the reader has the better reason when it ended first.
@@ -100,6 +112,11 @@ export class WireFrameConnection implements FrameConnection {
         this.#state === "open" ? new NetworkError(`Cannot write: ${String(error)}`, { cause: error }) : undefined,
       );
     }
+  }
+
+  #write(bytes: Uint8Array): Promise<void> {
+    this.#writeDeadlineMs = this.#now() + stalledWriteMs + bytes.length / slowestBytesPerMs;
+    return this.#wire.write(bytes);
   }
 
   #deliver(frame: Uint8Array): void {
@@ -122,6 +139,7 @@ export class WireFrameConnection implements FrameConnection {
     clearTimeout(this.#deadline);
     if (error === undefined && this.#queue.length === 0 && !this.#flushing) this.#wire.close();
     else this.#wire.destroy();
+    this.#queue = [];
     this.#onClosed();
     // Never inside close() or send(): callers would be re-entered in the middle of their own change.
     queueMicrotask(() => this.onClose(error));

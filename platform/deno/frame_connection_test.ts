@@ -1,4 +1,5 @@
 import { deepEqual } from "node:assert/strict";
+import { stalledWriteMs } from "../limits.ts";
 import { WireFrameConnection } from "./frame_connection.ts";
 
 /** Returns the lengths of the writes that reach the wire when `use` is given a connection in a microtask. */
@@ -34,4 +35,26 @@ Deno.test("a frame that may wait leaves alone at the end of the turn, or at a cl
     connection.close();
   });
   deepEqual(writes, [10]);
+});
+
+Deno.test("a connection whose peer has stopped reading is closed, and one that is read slowly is not", async () => {
+  let nowMs = 0;
+  let taken = () => {};
+  const write = () => new Promise<void>((resolve) => taken = resolve);
+  const wire = { start() {}, write, close() {}, destroy() {} };
+  const connection = new WireFrameConnection(wire, { peer: null, remote: "", monotonic: () => nowMs });
+  const errors: unknown[] = [];
+  connection.onClose = (error) => errors.push(error?.message);
+  async function sendAfter(delayMs: number): Promise<void> {
+    nowMs += delayMs;
+    connection.send(frame);
+    await new Promise((resolve) => setTimeout(resolve, 0));
+  }
+  for (let i = 0; i < 5; i++) {
+    taken();
+    await sendAfter(stalledWriteMs - 1);
+  }
+  deepEqual(errors, []);
+  await sendAfter(stalledWriteMs + 10);
+  deepEqual([errors, connection.bufferedBytes], [["Connection lost: the other end has stopped reading"], 0]);
 });

@@ -8,6 +8,7 @@ import {
   NetworkError,
   type TlsIdentity,
 } from "../mod.ts";
+import { connectDeno } from "./connect.ts";
 import { WireFrameConnection } from "./frame_connection.ts";
 import { denoWire, nodeWire, type Wire } from "./wire.ts";
 
@@ -50,9 +51,7 @@ async function dialWire(address: Address, options: DialOptions): Promise<Wire> {
   if (at.kind === "unix") return denoWire(await Deno.connect({ transport: "unix", path: at.path }));
   const { tls, signal } = options;
   if (tls !== undefined) return await dialTls(at.host, at.port, tls, options);
-  const conn = await Deno.connect({ hostname: at.host, port: at.port, ...signal && { signal } });
-  conn.setNoDelay(true);
-  return denoWire(conn);
+  return denoWire(await connectDeno(at.host, at.port, signal));
 }
 
 /** Rejects at once when the signal aborts; a wire that comes later is destroyed. */

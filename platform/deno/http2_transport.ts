@@ -1,8 +1,11 @@
 import { errorMessage } from "../../base/errors.ts";
 import { parseAddress, tcpAddress } from "../address.ts";
+import { abortAfter } from "../async/timeout.ts";
 import { type Field, Http2Connection, type Http2Stream } from "../http2/mod.ts";
-import { closeFlushMs, drainMs, maxHttp2Connections } from "../limits.ts";
+import { closeFlushMs, drainMs, handshakeTimeoutMs, maxHttp2Connections } from "../limits.ts";
 import { type Address, type Listener, NetworkError, type PeerIdentity, type TlsIdentity } from "../mod.ts";
+import { createTimers } from "./clock.ts";
+import { connectDeno } from "./connect.ts";
 import { denoWire, nodeWire, type Wire } from "./wire.ts";
 
 export interface Http2ServeOptions {
@@ -127,14 +130,12 @@ export async function dialHttp2(
   },
 ): Promise<Http2Connection> {
   const at = parseAddress(address);
+  // Callers give up sooner, but have no way to end the dial.
+  using deadline = abortAfter(createTimers(), handshakeTimeoutMs, () => new Error("the handshake takes too long"));
   try {
-    const conn = at.kind === "unix"
-      ? await Deno.connect({ transport: "unix", path: at.path })
-      : options.tls === undefined
-      ? await dialPlain(at.host, at.port)
-      : await dialTls(at.host, at.port, options.tls);
+    const wire = await dialWire(at, options.tls, deadline.signal);
     const { onClose, onGoAway } = options;
-    return join(denoWire(conn), {
+    return join(wire, {
       role: "client",
       ...(onClose === undefined ? {} : { onClose }),
       ...(onGoAway === undefined ? {} : { onGoAway }),
@@ -147,25 +148,14 @@ export async function dialHttp2(
   }
 }
 
-async function dialPlain(hostname: string, port: number): Promise<Deno.Conn> {
-  const conn = await Deno.connect({ hostname, port });
-  conn.setNoDelay(true);
-  return conn;
-}
-
-async function dialTls(hostname: string, port: number, tls: Partial<TlsIdentity>): Promise<Deno.TlsConn> {
-  const conn = await Deno.connectTls({
-    hostname,
-    port,
-    alpnProtocols: ["h2"],
-    ...(tls.ca === undefined ? {} : { caCerts: [tls.ca] }),
-    ...(tls.cert === undefined || tls.key === undefined ? {} : { cert: tls.cert, key: tls.key }),
-  });
-  try {
-    await conn.handshake();
-    return conn;
-  } catch (error) {
-    conn.close();
-    throw error;
-  }
+async function dialWire(
+  at: ReturnType<typeof parseAddress>,
+  identity: Partial<TlsIdentity> | undefined,
+  signal: AbortSignal,
+): Promise<Wire> {
+  if (at.kind === "unix") return denoWire(await Deno.connect({ transport: "unix", path: at.path }));
+  if (identity === undefined) return denoWire(await connectDeno(at.host, at.port, signal));
+  const { connectTls } = await import("./tls_client.ts");
+  const tls = { ca: identity.ca, cert: identity.cert, key: identity.key, ALPNProtocols: ["h2"] };
+  return nodeWire((await connectTls({ host: at.host, port: at.port, tls, signal })).socket);
 }

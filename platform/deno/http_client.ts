@@ -1,6 +1,12 @@
 import { errorMessage } from "../../base/errors.ts";
 import { tcpAddress } from "../address.ts";
-import { maxConnectionsPerClient, maxKnownOrigins, maxSentAway, maxStreamsPerConnection } from "../limits.ts";
+import {
+  maxConnectionsPerClient,
+  maxKnownOrigins,
+  maxSentAway,
+  maxStreamsPerConnection,
+  webSocketOpenMs,
+} from "../limits.ts";
 import type { Link, LinkFaults } from "../faults/links.ts";
 import { roundTrip } from "../faults/network.ts";
 import { type HttpClient, type HttpClientOptions, NetworkError, type WebSocketChannel } from "../mod.ts";
@@ -149,8 +155,16 @@ function openSocket(
     socket.onerror = (event) => {
       if (event instanceof ErrorEvent) reason = event.message;
     };
-    socket.onclose = () => reject(new NetworkError(`Cannot open ${url}: ${reason}`));
+    const deadline = setTimeout(() => {
+      reject(new NetworkError(`Cannot open ${url}: no response within ${webSocketOpenMs} ms`));
+      socket.close();
+    }, webSocketOpenMs);
+    socket.onclose = () => {
+      clearTimeout(deadline);
+      reject(new NetworkError(`Cannot open ${url}: ${reason}`));
+    };
     socket.onopen = () => {
+      clearTimeout(deadline);
       socket.onclose = null;
       socket.onerror = null;
       resolve(channel);

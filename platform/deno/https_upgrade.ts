@@ -6,7 +6,7 @@ import { isTrusted, pinnedCertificates } from "./pinned_certificates.ts";
 import { connectTls } from "./tls_client.ts";
 import type { FlowControl } from "./tls_server.ts";
 import { askForUpgrade } from "./upgrade_client.ts";
-import { TlsBytes } from "./upgraded.ts";
+import { socketBytes } from "./upgraded.ts";
 
 /**
  * As {@linkcode callHttps}, for a request that asks for another protocol: node:tls, because Deno's own TLS can neither
@@ -21,7 +21,7 @@ export async function upgradeHttps(call: HttpsUpgrade): Promise<UpgradeAnswer> {
   signal.addEventListener("abort", onAbort, { once: true });
   try {
     const lines = [["host", url.host], ...call.headers, ["connection", "Upgrade"]] as const;
-    const connection = new TlsBytes(socket, flow, new Uint8Array(0));
+    const connection = socketBytes(socket, flow);
     return await askForUpgrade(
       connection,
       encodeHead(`${call.method} ${url.pathname}${url.search} HTTP/1.1`, lines),
@@ -53,7 +53,6 @@ export async function openTls(
       tls: {
         host: hostname,
         ALPNProtocols: [alpn],
-        ...(/^[\d.]+$|:/.test(hostname) ? {} : { servername: hostname }),
         rejectUnauthorized: call.insecure !== true && pinned.length === 0,
         ...(ca === undefined ? {} : { ca }),
         ...(identity === undefined ? {} : { cert: identity.cert, key: identity.key }),

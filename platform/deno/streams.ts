@@ -1,5 +1,6 @@
 import { parseAddress, tcpAddress } from "../address.ts";
 import { type Address, type ByteConnection, NetworkError, type StreamListener, type Streams } from "../mod.ts";
+import { connectDeno } from "./connect.ts";
 
 function remoteOf(address: Deno.Addr): Address {
   return address.transport === "tcp" ? tcpAddress(address.hostname, address.port) : "unix:";
@@ -68,10 +69,7 @@ async function dial(address: Address, signal?: AbortSignal): Promise<Deno.Conn> 
   const at = parseAddress(address);
   try {
     if (at.kind === "unix") return await Deno.connect({ transport: "unix", path: at.path });
-    const options = { hostname: at.host, port: at.port };
-    const conn = await Deno.connect(signal === undefined ? options : { ...options, signal });
-    conn.setNoDelay(true);
-    return conn;
+    return await connectDeno(at.host, at.port, signal);
   } catch (error) {
     if (signal?.aborted) throw signal.reason;
     throw new NetworkError(`Cannot dial ${address}: ${String(error)}`, { cause: error, notSent: true });

@@ -1,4 +1,5 @@
 import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
+import { isIP } from "node:net";
 import { connectTcp } from "../node/connect.ts";
 import { type FlowControl, takeFlowControl } from "./tls_server.ts";
 
@@ -10,7 +11,10 @@ export interface TlsDial {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Connects and completes the handshake. Rejects with the signal's reason or the socket's error. */
+/**
+ * Connects and completes the handshake. Rejects with the signal's reason or the socket's error. `Deno.connectTls` is no
+ * alternative: its dial cannot be aborted, and closing it during the handshake with a silent peer leaves the socket open.
+ */
 export async function connectTls(
   { host, port, tls, signal }: TlsDial,
 ): Promise<{ socket: TLSSocket; flow: FlowControl }> {
@@ -27,7 +31,8 @@ export async function connectTls(
     }
     try {
       signal?.throwIfAborted();
-      socket = connect({ host, ...tls, socket: tcp });
+      const name = tls.host ?? host;
+      socket = connect({ host, ...isIP(name) === 0 && { servername: name }, ...tls, socket: tcp });
     } catch (error) {
       return fail(error);
     }

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { createServer, type TLSSocket } from "node:tls";
+import { createServer, type Server, type TlsOptions, type TLSSocket } from "node:tls";
 import { handshakeTimeoutMs } from "../limits.ts";
 import { NetworkError, type PeerIdentity, type TlsIdentity } from "../mod.ts";
 
@@ -85,29 +85,60 @@ export function takeFlowControl(socket: TLSSocket): FlowControl {
   };
 }
 
+/**
+ * With an `SNICallback`, Deno 2.9.6 never frees a socket that ended before a certificate was chosen: its native half keeps a
+ * strong reference to its handle. This points that reference at an empty object.
+ */
+function releaseHandle(socket: TLSSocket): void {
+  for (const key of Object.getOwnPropertySymbols(socket)) {
+    const handle: { setHandle?(handle: object): void } | null | undefined = Reflect.get(socket, key);
+    handle?.setHandle?.({});
+  }
+}
+
+/**
+ * Makes a server whose handshakes have a deadline, and cost nothing once their clients have left. Deno 2.9.6 keeps each such
+ * socket until its own deadline: by a timer that it does not cancel, and with `allowHalfOpen` also its descriptor.
+ * @returns with the server, the TCP sockets whose handshake is under way
+ */
+export function createTlsServer(
+  options: TlsOptions,
+  onConnection: (socket: TLSSocket) => void,
+): { server: Server; greeting(): Socket[] } {
+  const deadlines = new Map<Socket, ReturnType<typeof setTimeout>>();
+  function forget(tcp: Socket): void {
+    clearTimeout(deadlines.get(tcp));
+    deadlines.delete(tcp);
+  }
+  const server = createServer(options, (socket) => {
+    forget(Reflect.get(socket, "_parent"));
+    socket.allowHalfOpen = true;
+    onConnection(socket);
+  });
+  // As an option, 0 would mean the default.
+  Reflect.set(server, "_handshakeTimeout", 0);
+  server.on("connection", (tcp: Socket) => {
+    deadlines.set(tcp, setTimeout(() => tcp.destroy(), handshakeTimeoutMs));
+    tcp.once("close", () => forget(tcp));
+  });
+  server.on("tlsClientError", (_error: Error, socket: TLSSocket) => releaseHandle(socket.destroy()));
+  return { server, greeting: () => [...deadlines.keys()] };
+}
+
 export function listenTls(options: TlsServerOptions): Promise<TlsServer> {
-  const greeting = new Set<Socket>();
-  const server = createServer({
+  const { server, greeting } = createTlsServer({
     key: options.tls.key,
     cert: options.tls.cert,
     ca: options.tls.ca,
     requestCert: options.clientCertificates !== "none",
     rejectUnauthorized: options.clientCertificates === "require",
     ALPNProtocols: [...(options.alpn ?? [])],
-    allowHalfOpen: true,
-    handshakeTimeout: handshakeTimeoutMs,
   }, (socket: TLSSocket) => {
-    greeting.delete(Reflect.get(socket, "_parent"));
     socket.on("error", () => socket.destroy());
     if (options.clientCertificates === "require" && socket.authorized !== true) return void socket.destroy();
     socket.setNoDelay(true);
     options.onConnection(socket);
   });
-  server.on("connection", (socket: Socket) => {
-    greeting.add(socket);
-    socket.once("close", () => greeting.delete(socket));
-  });
-  server.on("tlsClientError", (_error: Error, socket: TLSSocket) => socket.destroy());
   return new Promise((resolve, reject) => {
     function onError(error: Error): void {
       reject(new NetworkError(`Cannot listen on ${options.host}:${options.port}: ${error.message}`, { cause: error }));
@@ -118,7 +149,7 @@ export function listenTls(options: TlsServerOptions): Promise<TlsServer> {
       server.on("error", () => {});
       const address = server.address();
       const port = typeof address === "object" && address !== null ? address.port : options.port;
-      resolve({ host: options.host, port, close: () => void server.close(), greeting: () => [...greeting] });
+      resolve({ host: options.host, port, close: () => void server.close(), greeting });
     });
   });
 }

@@ -1,13 +1,11 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { createSecureContext, createServer, type SecureContext, type TLSSocket } from "node:tls";
-import { emptyBytes } from "../../base/bytes.ts";
+import { createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { parseAddress, tcpAddress } from "../address.ts";
-import { handshakeTimeoutMs } from "../limits.ts";
 import { type ByteConnection, type KeyPair, NetworkError, type TlsStreams } from "../mod.ts";
 import { openTls } from "./https_upgrade.ts";
-import { type FlowControl, takeFlowControl } from "./tls_server.ts";
-import { TlsBytes } from "./upgraded.ts";
+import { createTlsServer, type FlowControl, takeFlowControl } from "./tls_server.ts";
+import { socketBytes } from "./upgraded.ts";
 
 /** With any other Deno takes the certificate, and then lets every handshake hang. */
 const usableKeys = ["rsa", "ed25519", "prime256v1", "secp384r1", "secp521r1"];
@@ -19,11 +17,9 @@ export const tlsStreams: TlsStreams = {
     if (at.kind !== "tcp") throw new NetworkError(`Cannot listen on ${address}: TLS is served over TCP`);
     const contexts = new WeakMap<KeyPair, SecureContext>();
     const open = new Set<TLSSocket>();
-    const server = createServer({
+    const { server } = createTlsServer({
       ALPNProtocols: [...alpn],
-      allowHalfOpen: true,
       noDelay: true,
-      handshakeTimeout: handshakeTimeoutMs,
       SNICallback(name, answer) {
         const pair = certificateFor(name.toLowerCase());
         if (pair === undefined) return answer(new Error(`No certificate for "${name}"`));
@@ -37,7 +33,6 @@ export const tlsStreams: TlsStreams = {
         String(Reflect.get(socket, "servername") || "").toLowerCase(),
       );
     });
-    server.on("tlsClientError", (_error, socket) => socket.destroy());
     await once(server.listen(at.port, at.host), "listening").catch((cause) => {
       throw new NetworkError(`Cannot listen on ${address}: ${String(cause)}`, { cause });
     });
@@ -81,10 +76,7 @@ export const tlsStreams: TlsStreams = {
 function connectionOf(socket: TLSSocket, flow: FlowControl): ByteConnection {
   socket.on("error", () => socket.destroy());
   socket.setNoDelay(true);
-  const connection = new TlsBytes(socket, flow, emptyBytes);
-  // To wait until all is written could be for ever: who closes during a write has given up on the other end.
-  connection.close = () => void (socket.writableLength > 0 ? socket.destroy() : socket.destroySoon());
-  return connection;
+  return socketBytes(socket, flow);
 }
 
 function attempt<T>(failure: string, run: () => T): T {

@@ -7,6 +7,7 @@ import {
   type UpgradeAnswer,
   type UpgradeOptions,
 } from "../mod.ts";
+import { connectDeno } from "./connect.ts";
 import { byteConnection } from "./streams.ts";
 import { encodeHead, headLength, type HttpHead, parseHead } from "./http_head.ts";
 
@@ -18,23 +19,19 @@ export async function requestUpgrade(
 ): Promise<UpgradeAnswer> {
   const { signal } = options;
   signal?.throwIfAborted();
-  let conn: Deno.Conn | null = null;
+  let conn: ByteConnection | null = null;
   const onAbort = (): void => conn?.close();
   signal?.addEventListener("abort", onAbort, { once: true });
   try {
-    conn = await open(url, tls);
+    conn = await open(url, tls, signal);
     signal?.throwIfAborted();
     const headers = new Headers(options.headers);
     headers.set("host", url.host);
     headers.set("connection", "Upgrade");
     const head = encodeHead(`${options.method} ${url.pathname}${url.search} HTTP/1.1`, headers);
-    return await askForUpgrade(byteConnection(conn), head);
+    return await askForUpgrade(conn, head);
   } catch (error) {
-    try {
-      conn?.close();
-    } catch {
-      // The abort has closed it.
-    }
+    conn?.close();
     signal?.throwIfAborted();
     if (error instanceof NetworkError) throw error;
     throw new NetworkError(`No response from ${url}: ${String(error)}`, { cause: error, notSent: conn === null });
@@ -43,23 +40,15 @@ export async function requestUpgrade(
   }
 }
 
-async function open(url: URL, tls: Partial<TlsIdentity> | undefined): Promise<Deno.Conn> {
+async function open(url: URL, tls: Partial<TlsIdentity> = {}, signal?: AbortSignal): Promise<ByteConnection> {
   const secure = url.protocol === "https:";
   const hostname = url.hostname.replace(/^\[|\]$/g, "");
   const port = url.port === "" ? (secure ? 443 : 80) : Number(url.port);
-  if (!secure) {
-    const conn = await Deno.connect({ hostname, port });
-    conn.setNoDelay(true);
-    return conn;
-  }
-  const conn = await Deno.connectTls({
-    hostname,
-    port,
-    alpnProtocols: ["http/1.1"],
-    ...(tls?.ca === undefined ? {} : { caCerts: [tls.ca] }),
-    ...(tls?.cert === undefined || tls.key === undefined ? {} : { cert: tls.cert, key: tls.key }),
-  });
-  return conn;
+  if (!secure) return byteConnection(await connectDeno(hostname, port, signal));
+  const [{ connectTls }, { socketBytes }] = await Promise.all([import("./tls_client.ts"), import("./upgraded.ts")]);
+  const options = { ca: tls.ca, cert: tls.cert, key: tls.key, ALPNProtocols: ["http/1.1"] };
+  const { socket, flow } = await connectTls({ host: hostname, port, tls: options, signal });
+  return socketBytes(socket, flow);
 }
 
 /** Sends the head of a request for another protocol, and reads what is answered. A refusal ends the connection. */

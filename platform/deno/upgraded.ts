@@ -48,6 +48,14 @@ export function readBeginning(socket: TLSSocket, flow: FlowControl): Promise<Beg
   });
 }
 
+/** The bytes of a socket that was dialled or accepted for them alone. */
+export function socketBytes(socket: Socket, flow: FlowControl): ByteConnection {
+  const connection = new TlsBytes(socket, flow, new Uint8Array(0));
+  // A caller that closes during a write has given up on the other end, and waiting for the write could take for ever.
+  connection.close = () => void (socket.writableLength > 0 ? socket.destroy() : socket.destroySoon());
+  return connection;
+}
+
 /** A socket of node:tls or node:net as a byte stream that holds its sender back. `early` has been read already. */
 export class TlsBytes implements ByteConnection {
   readonly remote: string;

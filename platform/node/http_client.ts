@@ -90,7 +90,7 @@ async function send(url: string, init: RequestInit, settings: RequestOptions): P
     signal?.addEventListener("abort", onAbort, { once: true });
     request.on("socket", (socket) => {
       connected = !socket.connecting && Reflect.get(socket, "secureConnecting") !== true;
-      socket.once(isSecure ? "secureConnect" : "connect", () => void (connected = true));
+      if (!connected) socket.once(isSecure ? "secureConnect" : "connect", () => void (connected = true));
     });
     request.on("error", (cause) => {
       signal?.removeEventListener("abort", onAbort);
