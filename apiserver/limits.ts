@@ -26,6 +26,9 @@ export const limits = {
   ringEvents: 4096,
   /** The same in bytes of their objects: definitions have hundreds of kilobytes each. */
   ringBytes: 16 * 1024 * 1024,
+  /** Changes older than so many bookmark periods leave a ring, down to so many: a cluster at rest must not fill it. */
+  ringPeriods: 2,
+  ringEventsMin: 100,
   /** How far back of the store's revision a starting cache loads, so that its rings hold some history at once. */
   ringRevisions: 4096,
   /** Bytes and changes waiting for one watcher's client; beyond either the watch is closed and the client resumes. */

@@ -314,8 +314,14 @@ function givenAuditId(request: Request): string | undefined {
 /** Idle watches learn every now and then how far they have come, so that they need not begin anew elsewhere. */
 function startBookmarks(parts: Parts, caches: () => readonly ResourceCache[]): { stop(): void } {
   const periodMs = parts.config.timers.bookmarkMs ?? 60_000;
+  const sent: number[] = [];
   const send = () => {
-    for (const cache of caches()) cache.bookmark(parts.feed.revision);
+    // Watches have heard of a later revision than this, and resume there.
+    const passed = sent.push(parts.feed.revision) > limits.ringPeriods ? sent.shift() ?? 0 : 0;
+    for (const cache of caches()) {
+      cache.bookmark(parts.feed.revision);
+      cache.forgetUpTo(passed);
+    }
     timer = parts.timers.schedule(periodMs, send);
   };
   let timer = parts.timers.schedule(periodMs, send);

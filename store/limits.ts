@@ -83,6 +83,7 @@ export const storeLimits = {
   compactionSamples: 10,
   /** Values of the newest history that stay in memory; those of older superseded versions overflow to the disk. */
   historyResidentBytes: 4 * 1024 ** 2,
+  historyResidentEntries: 1_024,
   /** Shorter values are not worth an entry of their own. */
   overflowValueBytesMin: 128,
   /** Small: it is given back as a whole, and what has rested is sent to the disk a file at a time. */

@@ -85,6 +85,7 @@ export async function startMember(
     slabs: new Slabs(),
     overflow,
     residentBytes,
+    residentEntries: storeLimits.historyResidentEntries,
     valueBytesMin: Math.min(storeLimits.overflowValueBytesMin, residentBytes),
   });
   const replica = await startReplica<CommandResult>({ logOverflow, ...config }, machine.machine, platform, testing)

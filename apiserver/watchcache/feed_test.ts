@@ -168,3 +168,15 @@ Deno.test("ResourceCache keeps a bounded ring and says when it does not reach ba
   assert.equal(recent?.length, 5);
   assert.deepEqual(it.cache.changesAfter(it.feed.revision), []);
 });
+
+Deno.test("ResourceCache.forgetUpTo() shortens the ring, but keeps later changes and the newest few", async () => {
+  using it = await world();
+  const first = await it.put("x");
+  for (let i = 0; i < 2 * limits.ringEventsMin; i++) await it.put("x");
+  it.cache.forgetUpTo(first + 10);
+  assert.equal(it.cache.changesAfter(first + 9), null);
+  assert.equal(it.cache.changesAfter(first + 10)?.length, 2 * limits.ringEventsMin - 10);
+  it.cache.forgetUpTo(it.feed.revision);
+  assert.equal(it.cache.changesAfter(it.feed.revision - limits.ringEventsMin - 1), null);
+  assert.equal(it.cache.changesAfter(it.feed.revision - limits.ringEventsMin)?.length, limits.ringEventsMin);
+});

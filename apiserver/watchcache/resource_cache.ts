@@ -161,15 +161,24 @@ export class ResourceCache {
     for (const set of this.#triggered.values()) for (const subscriber of set) subscriber.bookmark(revision);
   }
 
+  /** Forgets the changes up to `revision`, except the newest few. A watch that resumes before them reads the store. */
+  forgetUpTo(revision: number): void {
+    while (this.#ring.size > limits.ringEventsMin && (this.#ring.at(0) as Change).revision <= revision) {
+      this.#forgetOldest();
+    }
+  }
+
   #remember(change: Change): void {
     this.#ring.push(change);
     this.#ring.at(this.#ring.size - 1 - limits.ringFrames)?.dropFrames();
     this.#ringBytes += change.size;
-    while (this.#ring.size > limits.ringEvents || this.#ringBytes > limits.ringBytes) {
-      const oldest = this.#ring.shift() as Change;
-      this.#ringFrom = oldest.revision;
-      this.#ringBytes -= oldest.size;
-    }
+    while (this.#ring.size > limits.ringEvents || this.#ringBytes > limits.ringBytes) this.#forgetOldest();
+  }
+
+  #forgetOldest(): void {
+    const oldest = this.#ring.shift() as Change;
+    this.#ringFrom = oldest.revision;
+    this.#ringBytes -= oldest.size;
   }
 
   #publish(change: Change): void {

@@ -408,7 +408,8 @@ export class Mvcc {
     if (record !== undefined && superseded !== undefined && superseded.modRevision < (first?.kv.modRevision ?? 0)) {
       moveOut(superseded, this.#memory);
     }
-    while (this.#recentBytes > this.#memory.residentBytes) {
+    const { residentBytes, residentEntries = Infinity } = this.#memory;
+    while (this.#recentBytes > residentBytes || this.history.size - this.#settled > residentEntries) {
       const settled = this.history.at(this.#settled);
       if (settled === undefined || settled === entry) return;
       this.#settled++;

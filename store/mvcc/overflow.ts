@@ -9,6 +9,8 @@ export interface MemoryOptions {
   readonly overflow: Overflow;
   /** Values of the history that stay in memory, the newest ones. Values of living keys always do. */
   readonly residentBytes: number;
+  /** The same as a count, which a store at rest reaches within minutes. Default: no limit. */
+  readonly residentEntries?: number;
   /** Shorter values are not worth a place of their own. */
   readonly valueBytesMin: number;
 }
