@@ -1,7 +1,13 @@
 import type { KubeObject } from "../../api/meta.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { ApiError, isAlreadyExists, isNotFound, type RestClient, TransportError } from "../../client/mod.ts";
-import { createWorld, type SimHost, type World, type WorldOptions } from "../../platform/sim/mod.ts";
+import {
+  assertNothingGrows,
+  createWorld,
+  type SimHost,
+  type World,
+  type WorldOptions,
+} from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
 import { maxControlPlanes } from "../model/limits.ts";
 import type { TimerProfile } from "../model/timers.ts";
@@ -68,6 +74,11 @@ export interface SimChaos {
   partition(names: readonly string[]): void;
   /** Ends every partition. */
   heal(): void;
+  /**
+   * Lets the present faults last for two to five times `interval`. Rejects if the pending timers, the abort listeners or the
+   * waiting promises of this isolate grow in every interval after the first.
+   */
+  hold(interval: Duration): Promise<void>;
 }
 
 export interface SimClock {
@@ -304,6 +315,7 @@ export class Simulation implements SimCluster {
         network.partition(names, others);
       },
       heal: () => network.heal(),
+      hold: (interval) => assertNothingGrows(this.#world, () => this.clock.advance(interval)),
     };
   }
 }

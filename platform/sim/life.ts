@@ -41,6 +41,8 @@ export interface Machine {
 export class Life {
   readonly machine: Machine;
   readonly random: Prng;
+  /** Timers that it has set, and that have neither fired nor been cancelled. */
+  pendingTimers = 0;
   readonly #scheduler: Scheduler;
   readonly #onEnd = new Set<(silent: boolean) => void>();
   #alive = true;

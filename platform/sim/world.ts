@@ -78,6 +78,8 @@ export interface World {
   readonly nowMs: number;
   /** Tasks run so far. */
   readonly executed: number;
+  /** Timers of running processes that have neither fired nor been cancelled. */
+  readonly pendingTimers: number;
   readonly network: SimNetworkControl;
   /** For the driver's own choices; independent of what the hosts draw. */
   readonly random: Prng;
@@ -119,7 +121,14 @@ function createSimRandom(random: Prng): Random {
 
 function createSimTimers(life: Life): Timers {
   function schedule(delayMs: number, fn: () => void): { cancel(): void } {
-    return life.schedule(Math.max(0, delayMs) / life.machine.time.rate, "timer", fn);
+    let isPending = true;
+    function end(): void {
+      if (isPending) life.pendingTimers--;
+      isPending = false;
+    }
+    life.pendingTimers++;
+    const task = life.schedule(Math.max(0, delayMs) / life.machine.time.rate, "timer", () => (end(), fn()));
+    return { cancel: () => (end(), task.cancel()) };
   }
   return { schedule, sleep: sleepBy(schedule) };
 }
@@ -134,6 +143,7 @@ class SimWorld implements World {
   readonly #net: SimNetwork;
   readonly #datagramSockets: SimDatagramSockets = { bound: new Map(), nextPort: 30_000 };
   readonly #hostSeeds: Prng;
+  readonly #machines: Machine[] = [];
   readonly #hosts = new Map<string, SimHost>();
 
   constructor(options: WorldOptions) {
@@ -159,6 +169,10 @@ class SimWorld implements World {
 
   get executed(): number {
     return this.#scheduler.executed;
+  }
+
+  get pendingTimers(): number {
+    return this.#machines.reduce((sum, { life }) => sum + (life?.pendingTimers ?? 0), 0);
   }
 
   host(name: string): SimHost {
@@ -223,6 +237,7 @@ class SimWorld implements World {
       answering: true,
       life: null,
     };
+    this.#machines.push(machine);
     const scheduler = this.#scheduler;
     let platform: Platform | null = null;
     const start = (): Platform => {

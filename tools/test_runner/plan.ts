@@ -34,6 +34,7 @@ const cpuBound: readonly string[] = [
   "controllers/",
   "scheduler/",
   "tests/long/bad_objects_test.ts",
+  "tests/long/lasting_faults_test.ts",
   "tests/long/store_seeds_test.ts",
   "tests/sim/",
 ];
