@@ -17,7 +17,10 @@ import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
 import type { ScheduledBackups } from "./backup_schedule.ts";
 import { megabytes, table } from "./output.ts";
 
-export type ComponentRow = Pick<ComponentStatus, "name" | "kind" | "node" | "pid" | "address" | "role" | "ready">;
+export type ComponentRow = Pick<
+  ComponentStatus,
+  "name" | "kind" | "node" | "pid" | "address" | "role" | "ready" | "memoryGrowth"
+>;
 
 export interface EtcdTls {
   readonly caFile: string;
@@ -94,8 +97,8 @@ export async function statusJson(spec: ClusterSpec, platform: Platform): Promise
     apiServer: balancerUrl(spec),
     etcd: etcdEndpoints(spec),
     etcdTls: etcdTls(spec),
-    components: components.map(({ name, kind, node, pid, address, role, ready }) => {
-      return { name, kind, node, pid, address, role, ready };
+    components: components.map(({ name, kind, node, pid, address, role, ready, memoryGrowth }) => {
+      return { name, kind, node, pid, address, role, ready, ...memoryGrowth && { memoryGrowth } };
     }),
     metrics: instancesOf(spec).flatMap(({ name, metricsUrl: url }) => url === null ? [] : [{ component: name, url }]),
     ...(spec.machineId === undefined ? {} : { machines: await (await import("./machine.ts")).readMachines(spec) }),
@@ -131,6 +134,16 @@ export function etcdctlHint(spec: ClusterSpec): string {
   }${files} endpoint status -w table`;
 }
 
+function memoryWarning(spec: ClusterSpec, { name, memoryGrowth }: ComponentStatus): string[] {
+  if (memoryGrowth === undefined) return [];
+  const [held, explained] = [megabytes(memoryGrowth.bytes), megabytes(memoryGrowth.explainedBytes)];
+  return [
+    "",
+    `${name}: holds ${held} of memory, and the cluster's data explains at most ${explained}`,
+    `  It may be leaking. To restart it: deno task cluster chaos kill ${name} --name ${spec.name}`,
+  ];
+}
+
 /** The table of what runs, and the memory of all of it. */
 export async function statusTable(spec: ClusterSpec, platform: Platform): Promise<{ text: string; memory: string }> {
   const supervisor = await askStatus(spec.name, platform);
@@ -159,6 +172,7 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
       ...(spec.bug === undefined ? [] : [`TEST-ONLY CLUSTER: its store is wrong on purpose (${spec.bug})`, ""]),
       table(["COMPONENT", "STATE", "ROLE", "PID", "MEMORY", "RESTARTS", "ADDRESS", "DETAIL"], rows),
       ...problems.flatMap(({ name, message, hint }) => ["", `${name}: ${message}`, `  ${hint}`]),
+      ...(supervisor?.components ?? []).flatMap((each) => memoryWarning(spec, each)),
       ...(faults.length > 0 ? ["", "BROKEN ON PURPOSE (deno task cluster chaos heal ends it):"] : []),
       ...faults.map((fault) => `  ${fault}`),
     ].join("\n"),

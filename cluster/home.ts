@@ -77,6 +77,8 @@ export const layout = {
   eviction: "run/eviction",
   /** What is broken on purpose; empty when nothing is. */
   faults: "run/faults.json",
+  /** Bytes by component that the supervisor cannot explain by the cluster's data. */
+  unexplainedMemory: "run/unexplained-memory.json",
   supervisorPid: "run/supervisor.pid",
   /** The port forwarder of a rootless cluster, which runs on the host's network. */
   forwarderPid: "run/gate.pid",

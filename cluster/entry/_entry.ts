@@ -1,5 +1,5 @@
 import { buildLabels } from "../../api/version.ts";
-import { collectProcess, createDisturbablePlatform, forgetStart } from "../../platform/deno/mod.ts";
+import { collectProcess, createDisturbablePlatform, forgetStart, keepWritingCounts } from "../../platform/deno/mod.ts";
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { exists, tryRead } from "../host/files.ts";
 import { onSignals } from "../host/processes.ts";
@@ -13,6 +13,7 @@ import type { ClusterSpec } from "../model/spec.ts";
 import { holdOwnBundle } from "../own_bundle.ts";
 import { parseSpec, readOwnSpec } from "../spec_file.ts";
 import { timersOf } from "../model/timers.ts";
+import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { components } from "../model/components.ts";
 import { clientsStartMs } from "../model/supervision.ts";
@@ -41,10 +42,12 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   });
   const { platform } = disturbable;
   showProcess(platform.metrics);
+  keepWritingCounts(platform);
   // Before anything is dialled: a component that starts again inside a partition stays inside it.
   applyTable(name, decodeTable(tryRead(layout.faults)), disturbable);
   listenForFaults(name, disturbable, platform);
   if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
+  await reportLiveMemoryOnSignal(name);
   const report = { ready: false, role: "", detail: "" };
   const send = () =>
     void callControl(platform.network, `unix:${layout.control}`, { op: "report", name, pid: Deno.pid, ...report });
@@ -67,7 +70,11 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
 
   let stopping: Promise<void> | undefined;
   const stop = async () => await component.stop();
-  onSignals(() => stopping ??= stop().finally(() => Deno.exit(0)));
+  function exit(): void {
+    platform.log.writeCounts?.("all");
+    Deno.exit(0);
+  }
+  onSignals(() => stopping ??= stop().finally(exit));
   await component.ready;
   report.ready = true;
   send();

@@ -6,6 +6,7 @@ import { ownMachine } from "../model/roster.ts";
 import { hasControlPlane, numberedInstance, tcpEndpoint, topologyOf } from "../model/topology.ts";
 import { withMappings } from "../network/port_mappings.ts";
 import { withPodAccess } from "../rootless/pod_access.ts";
+import { showUnexplainedMemory } from "../supervisor/memory_watch.ts";
 import { type Entry, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
@@ -26,6 +27,7 @@ export async function balancer(entry: Entry): Promise<Component> {
     ca: readPkiFile("ca.crt"),
     timers: timers.balancer,
   }, platform);
+  showUnexplainedMemory(platform.metrics, entry.dataDirectory);
   return await withMetrics(entry, withPodAccess(withMappings(balancer, currentSpec, platform), spec, platform));
 }
 

@@ -1,11 +1,11 @@
 import { poll } from "../../platform/async/mod.ts";
-import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
+import { createDenoPlatform, forgetStart, keepWritingCounts } from "../../platform/deno/mod.ts";
 import { EntryFiles } from "../bundle.ts";
 import { superviseRelay } from "../rootless/relay.ts";
 import { engineFlags, largeHeapEngineFlags } from "../model/engine_flags.ts";
 import { takeHandover } from "../supervisor/handover.ts";
 import { layout } from "../home.ts";
-import { processesOf } from "../model/topology.ts";
+import { instancesOfKind, processesOf } from "../model/topology.ts";
 import { ClusterLinks } from "../network/cluster_links.ts";
 import { clusterNetworkOf } from "../network/pod_network.ts";
 import { identify, onSignals, recordProcess } from "../host/processes.ts";
@@ -18,6 +18,7 @@ import { startSupervisor } from "../supervisor/supervisor.ts";
 import { components, entryOf } from "../model/components.ts";
 import { clientsStartMs } from "../model/supervision.ts";
 import { storeEnvironment } from "../components/store_environment.ts";
+import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
 
 // argv: the data directory, and perhaps --defer-standbys. Started detached by `cluster up` and `cluster start`; ends by
 // a `shutdown` request.
@@ -38,6 +39,7 @@ const entries = new EntryFiles(ownProgram);
 const supervisor = startSupervisor({
   dataDirectory: Deno.cwd(),
   wanted: () => processesOf(readOwnSpec()),
+  storeMetricsUrls: () => instancesOfKind(readOwnSpec(), "store").flatMap(({ metricsUrl }) => metricsUrl ?? []),
   inherited: await takeHandover(Deno.cwd()),
   defersStandbys: Deno.args.includes("--defer-standbys"),
   // Here, and not in the CLI: a rootless cluster's links and mounts are in this process's namespaces.
@@ -78,6 +80,7 @@ const supervisor = startSupervisor({
 }, platform);
 
 await supervisor.ready;
+await reportLiveMemoryOnSignal("supervisor");
 // Loaded here: the first component starts sooner.
 const { startCertificateRenewal } = await import("../pki/renewal.ts");
 const certificates = startCertificateRenewal(
@@ -120,6 +123,7 @@ const backups = new AbortController();
 void (await import("../backup/schedule.ts")).runBackupSchedule(readOwnSpec, backups.signal, platform);
 
 forgetStart(platform.timers, { othersStartMs: clientsStartMs(processesOf(spec)) });
+keepWritingCounts(platform);
 let ending = false;
 onSignals(() => {
   if (ending) return;
@@ -130,4 +134,5 @@ onSignals(() => {
 });
 await supervisor.stopped;
 backups.abort();
+platform.log.writeCounts?.("all");
 Deno.exit(0);

@@ -2,6 +2,7 @@ import { utf8 } from "../../base/bytes.ts";
 import type { FrameConnection, Network } from "../../platform/mod.ts";
 import { asFaultChange, type FaultChange, type FaultTable } from "../faults/table.ts";
 import { fieldsOf } from "../json.ts";
+import type { MemoryGrowth } from "../model/memory_growth.ts";
 import type { Versions } from "./versions.ts";
 
 /** How a component stands, as the supervisor knows it. */
@@ -26,6 +27,8 @@ export interface ComponentStatus {
   readonly inherited?: true;
   /** A standby of a cluster that has just become ready without it: it will be ready in a moment. */
   readonly imminent?: true;
+  /** Its memory has grown far beyond what the cluster's data explains. */
+  readonly memoryGrowth?: MemoryGrowth;
 }
 
 /** What travels over the supervisor's socket, as JSON frames. */

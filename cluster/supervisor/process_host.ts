@@ -7,6 +7,7 @@ import { stopGraceMs } from "../model/supervision.ts";
 import type { Instance } from "../model/topology.ts";
 import type { ComponentStatus } from "./control.ts";
 import type { Inherited } from "./handover.ts";
+import { MemoryWatch, type MemoryWatchConfig } from "./memory_watch.ts";
 import { type Host, InstancePool } from "./pool.ts";
 import { Watchdog } from "./watchdog.ts";
 
@@ -15,8 +16,7 @@ const inheritedPollMs = 100;
 /** A larger log is truncated. O_APPEND makes that safe while the component writes. */
 const logBytesMax = 16 * 1024 * 1024;
 
-export interface ProcessHostConfig extends Required<Pick<Host, "onMemberRemoved" | "onEnded">> {
-  readonly dataDirectory: string;
+export interface ProcessHostConfig extends Required<Pick<Host, "onMemberRemoved" | "onEnded">>, MemoryWatchConfig {
   /** How to start an instance's process. */
   readonly command: (instance: Instance) => Command & { readonly env: Record<string, string> };
 }
@@ -33,9 +33,11 @@ export class ProcessHost {
   readonly #config: ProcessHostConfig;
   readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
   readonly #byName = new Map<string, Supervised>();
+  readonly #memory: MemoryWatch;
   #stateWrite: Promise<void> = Promise.resolve();
 
-  constructor(config: ProcessHostConfig, deps: Pick<Platform, "clock" | "timers" | "log">) {
+  constructor(config: ProcessHostConfig, deps: Pick<Platform, "clock" | "timers" | "network" | "log">) {
+    this.#memory = new MemoryWatch(config, deps);
     this.#config = config;
     this.#deps = deps;
     this.pool = new InstancePool({
@@ -59,9 +61,11 @@ export class ProcessHost {
     await this.#stateWrite;
   }
 
-  /** The pool's statuses, with what the watchdogs have found. */
+  /** The pool's statuses, with what the watchdogs and the memory watch have found. */
   statuses(): ComponentStatus[] {
-    return this.pool.statuses().map((status) => {
+    return this.pool.statuses().map((pooled) => {
+      const memoryGrowth = this.#memory.growthOf(pooled.pid);
+      const status = memoryGrowth === undefined ? pooled : { ...pooled, memoryGrowth };
       const health = this.#watchdogOf(status)?.health;
       if (health === undefined || health.kind === "responsive") return status;
       if ("reason" in health) return { ...status, ready: false, state: "unresponsive", detail: health.reason };
@@ -91,6 +95,11 @@ export class ProcessHost {
         signalProcess(pid, "SIGKILL");
       }
     }
+  }
+
+  checkMemory(): void {
+    this.#memory.check(this.pool.statuses())
+      .catch((error) => this.#deps.log.error("cannot save the memory report", { error: String(error) }));
   }
 
   truncateLargeLogs(): void {

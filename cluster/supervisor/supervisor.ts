@@ -3,6 +3,7 @@ import type { Component, Listener, Platform } from "../../platform/mod.ts";
 import { createFaultPublisher, encodeTable } from "../faults/publisher.ts";
 import { type FaultTable, noFaults } from "../faults/table.ts";
 import { layout, writeTextAtomic } from "../home.ts";
+import { memoryCheckMs } from "../model/memory_growth.ts";
 import type { Pace } from "../model/supervision.ts";
 import type { Instance } from "../model/topology.ts";
 import { encodeControl } from "./control.ts";
@@ -112,6 +113,8 @@ export function startSupervisor(
     listener = await network.frames.listen(`unix:${layout.control}`, {}, accept);
     host.start(config.wanted(), config.inherited ?? [], config.defersStandbys === true);
     every(logCheckMs, () => host.truncateLargeLogs());
+    host.checkMemory();
+    every(memoryCheckMs, () => host.checkMemory());
     every(heartbeatMs, () => host.checkHealth());
   }
 

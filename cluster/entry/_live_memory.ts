@@ -1,0 +1,13 @@
+import { layout } from "../home.ts";
+
+/**
+ * Where `soak:broken` has set SOAK_LIVE_MEMORY, a SIGWINCH makes this process collect its garbage, and write what is
+ * left to `run/NAME.memory`. Other processes ignore that signal.
+ */
+export async function reportLiveMemoryOnSignal(name: string): Promise<void> {
+  if (!Deno.env.has("SOAK_LIVE_MEMORY")) return;
+  const measure = (await import("../../platform/deno/live_memory.ts")).liveMemoryMeter();
+  Deno.addSignalListener("SIGWINCH", () => {
+    Deno.writeTextFileSync(`${layout.run}/${name}.memory`, JSON.stringify(measure()));
+  });
+}
