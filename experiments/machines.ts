@@ -77,6 +77,7 @@ export class Machine {
   readonly home: string;
   /** The command prefix that runs a program in the machine's network namespace. */
   readonly enter: string;
+  readonly #networkOf: number;
   readonly #signal: AbortSignal;
 
   /** @param networkOf a process in its network namespace @param signal ends its commands */
@@ -85,12 +86,24 @@ export class Machine {
     this.address = place.address;
     this.home = place.home;
     this.enter = `nsenter --target ${networkOf} --net`;
+    this.#networkOf = networkOf;
     this.#signal = signal;
   }
 
   /** The cluster has another name on each machine, because they share the kernel's cgroups. */
   get directory(): string {
     return `${this.home}/clusters/${this.name}`;
+  }
+
+  /** The same machine, for commands on another of its clusters. */
+  withCluster(name: string): Machine {
+    return new Machine({ name, address: this.address, home: this.home }, this.#networkOf, this.#signal);
+  }
+
+  /** Runs a verb that takes no cluster's name. @returns all that it printed @throws CliError if it fails */
+  async plain(...args: string[]): Promise<string> {
+    const ran = await runCli(this.home, this.enter.split(" "), args, { signal: this.#signal });
+    return outputOf(`${args[0]} on machine ${this.name}`, ran);
   }
 
   /** Runs a verb of the CLI on this machine's cluster. */
@@ -198,8 +211,13 @@ export class Network {
   }
 
   /** Three control-plane machines, of which the first is created with `flags`. */
-  async addCluster(...flags: string[]): Promise<[Machine, Machine, Machine]> {
-    const [a, b, c] = [await this.add("a"), await this.add("b"), await this.add("c")];
+  addCluster(...flags: string[]): Promise<[Machine, Machine, Machine]> {
+    return this.addPrefixedCluster("", flags);
+  }
+
+  /** The same, with names that begin with `prefix`: machines of networks that run side by side need different ones. */
+  async addPrefixedCluster(prefix: string, flags: readonly string[]): Promise<[Machine, Machine, Machine]> {
+    const [a, b, c] = [await this.add(`${prefix}a`), await this.add(`${prefix}b`), await this.add(`${prefix}c`)];
     await a.up("--workers", "1", ...flags);
     const command = await a.invite("--control-plane");
     await b.join(command);

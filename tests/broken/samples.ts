@@ -1,0 +1,94 @@
+/** Samples the memory, CPU time and log size of every process of the clusters in a directory. */
+import { procStatField } from "../../base/proc_stat.ts";
+import { layout } from "../../cluster/home.ts";
+import { entriesOf, tryRead } from "../../cluster/host/files.ts";
+import { signalProcess } from "../../cluster/host/processes.ts";
+import { instancesOfKind } from "../../cluster/model/topology.ts";
+import { parseSpec } from "../../cluster/spec_file.ts";
+import { shell } from "../../experiments/machines.ts";
+import type { LiveMemory } from "../../platform/deno/live_memory.ts";
+import { until } from "../../platform/deno/test_wait.ts";
+
+export interface Sample {
+  readonly cluster: string;
+  readonly component: string;
+  readonly pid: number;
+  readonly atMs: number;
+  /** The heap without compiled code, and malloc, after a garbage collection. */
+  readonly liveBytes: number;
+  /** Anonymous resident memory. */
+  readonly residentBytes: number;
+  readonly descriptors: number;
+  /** CPU time before and after the collection, so that the collection does not count. */
+  readonly cpuMs: readonly [before: number, after: number];
+  readonly logBytes: number;
+  /** Entries of the Raft log that the process has applied; 0 unless it holds a store member. */
+  readonly writes: number;
+}
+
+interface State {
+  readonly supervisor: { readonly pid: number };
+  readonly components: readonly { readonly name: string; readonly pid: number }[];
+}
+
+const msPerTick = 10;
+
+function cpuMsOf(pid: number): number {
+  const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
+  return (Number(procStatField(stat, 14)) + Number(procStatField(stat, 15))) * msPerTick;
+}
+
+function isRunning(pid: number): boolean {
+  return /^[RSD]$/.test(procStatField(tryRead(`/proc/${pid}/stat`) ?? "", 3) ?? "");
+}
+
+async function writesOf(directory: string, component: string, pid: number): Promise<number> {
+  const members = instancesOfKind(
+    parseSpec(Deno.readTextFileSync(`${directory}/${layout.spec}`), layout.spec),
+    "store",
+  );
+  const url = members.find(({ name }) => name === component || component === "all-in-one")?.metricsUrl;
+  if (url === undefined) return 0;
+  const metrics = await shell(`nsenter --target ${pid} --net curl --silent --fail --noproxy '*' ${url}`);
+  return Number(/^etcd_server_proposals_applied_total (\d+)/m.exec(metrics)?.[1]);
+}
+
+async function sample(directory: string, component: string, pid: number): Promise<Omit<Sample, "cluster">> {
+  const file = `${directory}/${layout.run}/${component}.memory`;
+  await Deno.writeTextFile(file, "");
+  const cpuBefore = cpuMsOf(pid);
+  signalProcess(pid, "SIGWINCH");
+  const written = await until(() => tryRead(file) || false, { description: `${component} reports its memory` });
+  const { heapBytes, nativeBytes }: LiveMemory = JSON.parse(written);
+  return {
+    component,
+    pid,
+    atMs: performance.now(),
+    liveBytes: heapBytes + nativeBytes,
+    residentBytes: 1024 * Number(/^RssAnon:\s+(\d+)/m.exec(Deno.readTextFileSync(`/proc/${pid}/status`))?.[1]),
+    descriptors: [...Deno.readDirSync(`/proc/${pid}/fd`)].length,
+    cpuMs: [cpuBefore, cpuMsOf(pid)],
+    logBytes: Deno.statSync(`${directory}/${layout.logs}/${component}.log`).size,
+    writes: await writesOf(directory, component, pid),
+  };
+}
+
+/** Leaves out processes that are paused or gone. @param directory holds the homes of machines */
+export async function sampleAll(directory: string): Promise<Sample[]> {
+  const samples: Sample[] = [];
+  for (const machine of await entriesOf(directory) ?? []) {
+    for (const cluster of await entriesOf(`${directory}/${machine}/clusters`) ?? []) {
+      const home = `${directory}/${machine}/clusters/${cluster}`;
+      const state: State | null = JSON.parse(tryRead(`${home}/${layout.state}`) ?? "null");
+      for (const { name, pid } of state ? [...state.components, { name: "supervisor", ...state.supervisor }] : []) {
+        try {
+          if (isRunning(pid)) samples.push({ cluster, ...await sample(home, name, pid) });
+        } catch (error) {
+          // One that has ended meanwhile shows as a restart.
+          if (isRunning(pid)) throw error;
+        }
+      }
+    }
+  }
+  return samples;
+}
