@@ -1,3 +1,4 @@
+import { loadLiveMemoryMeter } from "../../platform/deno/mod.ts";
 import { layout } from "../home.ts";
 
 /**
@@ -6,7 +7,7 @@ import { layout } from "../home.ts";
  */
 export async function reportLiveMemoryOnSignal(name: string): Promise<void> {
   if (!Deno.env.has("SOAK_LIVE_MEMORY")) return;
-  const measure = (await import("../../platform/deno/live_memory.ts")).liveMemoryMeter();
+  const measure = await loadLiveMemoryMeter();
   Deno.addSignalListener("SIGWINCH", () => {
     Deno.writeTextFileSync(`${layout.run}/${name}.memory`, JSON.stringify(measure()));
   });

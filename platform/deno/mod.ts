@@ -14,6 +14,7 @@ import { createFrames } from "./frames.ts";
 import type { Http2ServeOptions } from "./http2_transport.ts";
 import { createHttpClient } from "./http_client.ts";
 import { serveHttp } from "./http_server.ts";
+import type { LiveMemory } from "./live_memory.ts";
 import { createProcesses } from "./processes.ts";
 import { createRandom } from "./random.ts";
 import { createStreams } from "./streams.ts";
@@ -169,4 +170,9 @@ export async function loadTlsStreams(): Promise<TlsStreams> {
 /** Only who runs users' code pays for `node:vm`. */
 export async function loadUserModules(): Promise<UserModules> {
   return (await import("./user_modules.ts")).createUserModules();
+}
+
+/** Measures memory after a garbage collection, loaded where a soak test asks for it. */
+export async function loadLiveMemoryMeter(): Promise<() => LiveMemory> {
+  return (await import("./live_memory.ts")).liveMemoryMeter();
 }
