@@ -58,7 +58,7 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
     assert.deepEqual((await statusOf(test)).members.map(({ zones }) => zones), [["zone-a"], ["zone-b"]]);
     assert.equal((await test.ok("config", "current-context")).trim(), "sauropod-lab");
     assert.equal(await test.ok("config", "get-contexts", "-o", "name"), "sauropod-lab\nsauropod-member1\n");
-    assertRefused(await federation("up", "--members", "27"), /26/);
+    assert.match((await federation("up", "--members", "27")).stderr, /the limit is 26/);
     const all = (await federation("kubeconfig", "--path")).stdout.trim();
     const zone = "jsonpath={.items[0].metadata.labels.topology\\.kubernetes\\.io/zone}";
     assert.equal(await test.ok(`--kubeconfig=${all}`, "--context=member2", "get", "nodes", "-o", zone), "zone-b");

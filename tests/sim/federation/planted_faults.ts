@@ -6,6 +6,8 @@ import { MemberObjects } from "../../../federation/member_objects.ts";
 interface PlantedFault {
   readonly name: string;
   readonly symptom: RegExp;
+  /** It catches the fault today. */
+  readonly seed: number;
   plant(): Disposable;
 }
 
@@ -19,21 +21,25 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     name: "empties an orphaned namespace or CRD",
     symptom: /was deleted from/,
+    seed: 2,
     plant: () => replace(DeletionIntents.prototype, "containerRemovals", async () => []),
   },
   {
     name: "deletes a namespace or a CRD without looking into it",
     symptom: /was deleted from/,
+    seed: 1,
     plant: () => replace(Inventory.prototype, "dependentOf", async () => undefined),
   },
   {
     name: "deletes a dependency because no binding lists it",
     symptom: /ConfigMap shop\/settings was deleted from/,
+    seed: 5,
     plant: () => replace(Inventory.prototype, "userOf", async () => undefined),
   },
   {
     name: "overwrites what others manage",
     symptom: /was written in/,
+    seed: 3,
     plant: () => replace(MemberObjects.prototype, "conflictWith", async () => undefined),
   },
 ];

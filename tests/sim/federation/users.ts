@@ -101,6 +101,15 @@ export class Users {
     return "";
   }
 
+  /** Gives a member the namespace before the hub has it, with objects whose names may collide with templates. */
+  async settleInMember(): Promise<void> {
+    const member = this.pick(this.#world.names);
+    await this.#world.member(member).client.create(namespaces, {
+      metadata: { name: namespace, annotations: { owner: "member" } },
+    });
+    for (let count = 0; count < 3; count++) await this.#createInMember(member);
+  }
+
   /** After these, the hub has to carry out every deletion. */
   readonly ordinary: Actions = {
     "deploy": () => this.deploy(),
@@ -143,7 +152,7 @@ export class Users {
       await attempt(this.#hub.create(federation.workloadRebalancers, rebalancer));
       return "";
     },
-    "create in a member": () => this.#createInMember(),
+    "create in a member": () => this.#createInMember(this.pick(this.#world.names)),
   };
 
   /** These destroy what the hub has derived. Afterwards a deletion may be left undone, but has to be reported. */
@@ -228,8 +237,7 @@ export class Users {
   }
 
   /** The names `notes` and `settings` collide with templates. */
-  async #createInMember(): Promise<string> {
-    const member = this.pick(this.#world.names);
+  async #createInMember(member: string): Promise<string> {
     const { client } = this.#world.member(member);
     const [info, name] = this.pick(
       [[configMaps, "notes"], [configMaps, "settings"], [configMaps, "own"], [widgets, "own"]] as const,

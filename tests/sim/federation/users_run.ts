@@ -60,6 +60,7 @@ class Run {
   async play(note: (line: string) => void): Promise<void> {
     const { hub } = this.#world;
     const users = this.#users;
+    if (hub.seed % 3 === 0) await users.settleInMember();
     await users.deploy();
     await hub.clock.advance(300);
     await users.deploy();

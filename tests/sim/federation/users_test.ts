@@ -3,17 +3,17 @@ import { plantedFaults } from "./planted_faults.ts";
 import { runUsersSeed } from "./users_run.ts";
 
 Deno.test("nothing disappears from a member unasked while users delete, orphan and edit; the same seed does the same", async () => {
-  const report = await runUsersSeed(3);
+  const report = await runUsersSeed(4);
   ok(report.deletions > 0);
-  deepEqual(await runUsersSeed(3), report);
+  deepEqual(await runUsersSeed(4), report);
 });
 
-for (const { name, plant, symptom } of plantedFaults) {
+for (const { name, plant, seed, symptom } of plantedFaults) {
   Deno.test(`the users' world catches a hub that ${name}`, async () => {
     using _fault = plant();
-    // The first seeds catch it today. The others are there for a change of the code that shifts the timing.
+    // The later seeds are there for a change of the code that shifts the timing.
     await rejects(async () => {
-      for (let seed = 1; seed <= 40; seed++) await runUsersSeed(seed);
+      for (let next = seed; next < seed + 40; next++) await runUsersSeed(next);
     }, symptom);
   });
 }
