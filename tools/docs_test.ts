@@ -10,7 +10,9 @@ function pagesIn(directory: string): string[] {
     .map(({ name }) => join(root, directory, name));
 }
 
-const pages = [".", "docs", "docs/adr", "docs/development", "bench", "examples"].flatMap(pagesIn);
+const topFolders = [...Deno.readDirSync(root)].filter(({ isDirectory, name }) => isDirectory && !name.startsWith("."))
+  .map(({ name }) => name);
+const pages = [".", "docs/adr", "docs/development", ...topFolders].flatMap(pagesIn);
 
 function exists(path: string): boolean {
   try {
