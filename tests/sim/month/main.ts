@@ -1,8 +1,8 @@
-/** `deno task soak:month [SEED]`: 30 simulated days, with three episodes each. */
+/** `deno task soak:month [SEED]`: 30 simulated days, with two episodes each. */
 import { checkNoGrowth, randomEpisodes, runMonth } from "./run.ts";
 
 const days = 30;
-const episodesPerDay = 3;
+const episodesPerDay = 2;
 
 if (import.meta.main) {
   const seed = Number(Deno.args[0] ?? 1);

@@ -16,7 +16,7 @@ import { Simulation } from "../../../cluster/sim/sim_cluster.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import { checkCaches } from "../cluster_checks.ts";
 import { DatedCertificates, holdToken, synchronousSigningKeys } from "./credentials.ts";
-import { checkNothingEnded, createWorkloads, readProgress } from "./workloads.ts";
+import { beginCrashLoop, checkNothingEnded, createWorkloads, readProgress } from "./workloads.ts";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -117,6 +117,7 @@ export async function runMonth(
 
   /** @param isAgreed all clocks are the same afterwards, without which tokens and schedules have no right time */
   async function step(byMs: number, names: readonly string[] | undefined, isAgreed: boolean): Promise<void> {
+    await beginCrashLoop(cluster);
     const before = await readProgress(cluster);
     chaos.stepClock(byMs > 0 ? "forward" : "back", Math.abs(byMs), names);
     await certificates.check(platform.clock.now() + (isAgreed ? 0 : byMs));

@@ -3,6 +3,7 @@ import { deepEqual, equal } from "node:assert/strict";
 import { hasCondition } from "../../../api/conditions.ts";
 import type { CronJob, Deployment, Job, Pod, PodTemplateSpec } from "../../../api/gen/types.ts";
 import { cronJobs, deployments, jobs, pods } from "../../../api/resources.ts";
+import { nullIfNotFound } from "../../../client/mod.ts";
 import type { SimCluster } from "../../../cluster/sim/mod.ts";
 import { deployment } from "../cluster_story.ts";
 
@@ -34,15 +35,23 @@ export async function createWorkloads(cluster: SimCluster): Promise<void> {
   await client.create<Job>(jobs, { metadata: { name: "finished", namespace }, spec: finished });
   const running = { activeDeadlineSeconds: deadlineSeconds, template: template({}) };
   await client.create<Job>(jobs, { metadata: { name: "running", namespace }, spec: running });
-  const others = {
-    limited: template({}, { activeDeadlineSeconds: deadlineSeconds }),
-    crashing: template({ "exit-after": "1s", "exit-code": "1" }, { restartPolicy: "Always" }),
-  };
-  for (const [name, { metadata, spec }] of Object.entries(others)) {
-    await client.create(pods, { metadata: { ...metadata, name, namespace }, spec });
-  }
+  const { spec } = template({}, { activeDeadlineSeconds: deadlineSeconds });
+  await client.create(pods, { metadata: { name: "limited", namespace }, spec });
+  await beginCrashLoop(cluster);
   await cluster.ready("deploy/web");
   await cluster.ready("pod/limited");
+}
+
+/** Replaces the pod that keeps crashing, whose back-off would grow to minutes, and waits until it has one. */
+export async function beginCrashLoop(cluster: SimCluster): Promise<void> {
+  const { client } = cluster;
+  await client.delete(pods, "crashing", namespace, { gracePeriodSeconds: 0 }).catch(nullIfNotFound);
+  const { metadata, spec } = template({ "exit-after": "1s", "exit-code": "1" }, { restartPolicy: "Always" });
+  await client.create(pods, { metadata: { ...metadata, name: "crashing", namespace }, spec });
+  await cluster.until(async () => {
+    const { status } = await client.get<Pod>(pods, "crashing", namespace);
+    return status?.containerStatuses?.[0]?.state?.waiting?.reason === "CrashLoopBackOff";
+  });
 }
 
 export interface Progress {
