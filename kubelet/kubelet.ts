@@ -228,6 +228,7 @@ class Kubelet {
     if (this.#stopped) return;
     await agent.removeLeftovers();
     if (!runtime.reachable) return;
+    if (runtime.isolates) this.#every(limits.hostDnsCheckMs, () => agent.followHostDns());
     // Only a cluster of several machines has a machine handler, and more than one clock.
     const credentialClock = new CredentialClock(clock, this.#deps.machineHandler === undefined ? null : client);
     this.#every(timingsOf(this.#config.timers).configRetryMs, async () => {

@@ -138,3 +138,7 @@ export const certificateOverdueMs = 600_000;
 /** How often a kubelet on another machine reads the API server's clock, and the least change that counts as a step. */
 export const serverClockCheckMs = 15_000;
 export const serverClockStepMs = 20_000;
+/** More than the kubelet ever writes into a pod's resolv.conf. */
+export const maxResolvConfBytes = 16_384;
+/** How often the host's resolv.conf is read. */
+export const hostDnsCheckMs = 10_000;

@@ -262,6 +262,13 @@ export class NodeAgent {
     }
   }
 
+  /** Brings the pods' resolv.conf files up to date with the host's. */
+  async followHostDns(): Promise<void> {
+    await this.#context.files?.followHostDns(() =>
+      this.#readable().flatMap(({ pod, observed }) => observed.sandboxes.map(({ attempt }) => [pod, attempt] as const))
+    );
+  }
+
   hasPod(uid: string): boolean {
     return this.#workers.has(uid);
   }

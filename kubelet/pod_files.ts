@@ -3,7 +3,7 @@ import type { Pod } from "../api/gen/types.ts";
 import { writeFile } from "../platform/files.ts";
 import type { Disk } from "../platform/mod.ts";
 import { podText } from "./core/containers.ts";
-import { type DnsSettings, type DnsWarning, parseResolvConf, podDns } from "./core/dns.ts";
+import { type DnsSettings, type DnsWarning, formatResolvConf, parseResolvConf, podDns } from "./core/dns.ts";
 import { managedHosts, nodeHosts, podNames } from "./core/host_names.ts";
 import { readEnd, readTextOrEmpty } from "./files.ts";
 import * as limits from "./limits.ts";
@@ -18,6 +18,12 @@ export interface PodFilesConfig {
 /** The files that a container with a file system of its own gets beside its volumes. */
 export interface PodFiles {
   dns(pod: Readonly<Pod>): Promise<{ readonly dns: DnsSettings; readonly warnings: readonly DnsWarning[] }>;
+  /**
+   * Passes a change of the host's resolv.conf since the last call on to running pods, the cluster's DNS servers among them.
+   * A file that a container has edited stays as it is.
+   * @param sandboxes lists the pods, each with the attempt of its sandbox
+   */
+  followHostDns(sandboxes: () => Iterable<readonly [Readonly<Pod>, number]>): Promise<void>;
   /** Writes the pod's /etc/hosts. @return where it lies */
   hosts(pod: Readonly<Pod>, podIP: string): Promise<string>;
   /** Creates a container's empty termination message file. @return its path */
@@ -48,10 +54,33 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
     await disk.setMode(path, mode);
   }
 
+  function dnsOf(pod: Readonly<Pod>, hostText: string): ReturnType<typeof podDns> {
+    return podDns(pod, podText(pod), { clusterServers: clusterDns, clusterDomain, host: parseResolvConf(hostText) });
+  }
+
+  /** The host's texts from which the files of running pods may have been made. */
+  const hostTexts = new Set<string>();
+
   return {
     async dns(pod) {
-      const host = parseResolvConf(await hostResolvConf());
-      return podDns(pod, podText(pod), { clusterServers: clusterDns, clusterDomain, host });
+      const hostText = await hostResolvConf();
+      hostTexts.add(hostText);
+      return dnsOf(pod, hostText);
+    },
+    async followHostDns(sandboxes) {
+      const hostText = await hostResolvConf();
+      hostTexts.add(hostText);
+      const former = [...hostTexts].filter((text) => text !== hostText);
+      if (former.length === 0) return;
+      for (const [pod, attempt] of sandboxes()) {
+        const path = `${dataDirectory}/pods/${pod.metadata?.uid}/sandbox-${attempt}/resolv.conf`;
+        const textFor = (host: string) => formatResolvConf(dnsOf(pod, host).dns);
+        if (await disk.stat(path) === null) continue;
+        const present = fromUtf8(await readEnd(disk, path, limits.maxResolvConfBytes));
+        const isUnedited = former.some((text) => textFor(text) === present);
+        if (isUnedited && present !== textFor(hostText)) await write(path, textFor(hostText), 0o644);
+      }
+      for (const text of former) hostTexts.delete(text);
     },
     async hosts(pod, podIP) {
       const path = `${dataDirectory}/pods/${pod.metadata?.uid}/etc-hosts`;

@@ -15,6 +15,7 @@ import * as limits from "./limits.ts";
 import { type DnsListener, listenForQueries } from "./listener.ts";
 import { dnsMetrics } from "./metrics.ts";
 import { type Answer, Resolver, type ResolverBlock } from "./resolver.ts";
+import { Mutex } from "../../platform/async/mod.ts";
 
 export interface DnsConfig {
   /** Where questions are answered, port 53 usually. */
@@ -40,6 +41,9 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   /** Questions sent out to see whether they come back, and what to do then. */
   const probes = new Map<string, () => void>();
   let resolver: Resolver | null = null;
+  let applied: { readonly settings: Settings; readonly upstreams: string } | null = null;
+  const applying = new Mutex();
+  const stopped = new AbortController();
   let reloads = 0;
   let lameduckMs = limits.lameduckMs;
   let listener: DnsListener | null = null;
@@ -86,12 +90,31 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     };
   }
 
+  /** The texts of the files that name upstream servers. The kubelet rewrites resolv.conf when the host's changes. */
+  async function upstreamTexts({ blocks }: Settings): Promise<string> {
+    const targets = blocks.flatMap(({ forwards }) => forwards.flatMap(({ to }) => to));
+    const texts = targets.flatMap((target) => target.kind === "server" ? [] : textOf(target.path).catch(() => ""));
+    return (await Promise.all(texts)).join("\0");
+  }
+
+  async function followUpstreams(): Promise<void> {
+    while (await timers.sleep(limits.upstreamCheckMs, stopped.signal).then(() => true, () => false)) {
+      await applying.run(async () => {
+        if (applied === null || await upstreamTexts(applied.settings) === applied.upstreams) return;
+        log.info("the upstream resolvers have changed");
+        await apply(applied.settings);
+      }).catch((error) => log.warn("cannot follow the upstream resolvers", { error: String(error) }));
+    }
+  }
+
   async function apply(settings: Settings): Promise<void> {
+    const upstreams = await upstreamTexts(settings);
     const blocks = await Promise.all(settings.blocks.map(prepare));
     if (blocks.some(({ cluster }) => cluster?.pods === "verified")) await view.watchPods();
     lameduckMs = settings.lameduckMs;
     await serveHttp([settings.healthPort, settings.readyPort, settings.metricsPort]);
     resolver = new Resolver(blocks, { clock, random, log, metrics, view, ownAddress: config.ownAddress });
+    applied = { settings, upstreams };
     reloads++;
     metrics.reloaded(true);
     probes.clear();
@@ -158,12 +181,13 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   async function start(): Promise<void> {
     watcher = await watchCorefile(await textOf(config.corefile), {
       ...deps,
-      apply,
+      apply: (settings) => applying.run(() => apply(settings)),
       refused(message) {
         metrics.reloaded(false);
         tell("InvalidCorefile", message);
       },
     });
+    void followUpstreams();
     // Answers that names are not there, because nothing is known yet, would be believed.
     const late = Promise.withResolvers<void>();
     const timer = timers.schedule(limits.startUpMs, late.resolve);
@@ -180,6 +204,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
       stopping ??= (async () => {
         await ready.catch(() => {});
         watcher?.stop();
+        stopped.abort();
         // No longer ready, and still there: who sends us a question has not heard of it yet.
         await timers.sleep(lameduckMs);
         await listener?.close();

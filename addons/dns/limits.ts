@@ -38,3 +38,5 @@ export const startUpMs = 5_000;
 export const lameduckMs = 1_000;
 /** Replies that are kept as bytes, at most 512 with their query. */
 export const maxKeptReplies = 10_000;
+/** How often the files that name upstream resolvers are read again. */
+export const upstreamCheckMs = 10_000;

@@ -41,6 +41,15 @@ export function parseResolvConf(text: string): DnsSettings {
   return { servers, searches, options };
 }
 
+export function formatResolvConf({ servers, searches, options }: DnsSettings): string {
+  const lines = [
+    ...(searches.length > 0 ? [`search ${searches.join(" ")}`] : []),
+    ...servers.map((server) => `nameserver ${server}`),
+    ...(options.length > 0 ? [`options ${options.join(" ")}`] : []),
+  ];
+  return lines.map((line) => `${line}\n`).join("");
+}
+
 /** `dnsPolicy` and `dnsConfig` worked out. @param text the pod's name, for messages */
 export function podDns(
   pod: Readonly<Pod>,

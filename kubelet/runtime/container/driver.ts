@@ -51,6 +51,7 @@ import { NodeNamespace } from "./node_namespace.ts";
 import { readInterfaces, usageOf } from "./usage.ts";
 import { checkProgram, type PlannedProgram, planProgram, type ProgramDeps } from "./program.ts";
 import { createUserFinder } from "./users.ts";
+import { formatResolvConf } from "../../core/dns.ts";
 
 export interface ContainerRuntimeConfig extends LocalRuntimeConfig {
   /** The names of the cluster and the node, under which the cgroups are created. */
@@ -442,13 +443,7 @@ const readable = 0o644;
 async function writeNames(disk: Disk, directory: string, { hostname, isolation }: SandboxConfig): Promise<void> {
   await replaceFile(disk, `${directory}/hostname`, utf8(`${hostname}\n`), readable);
   if (isolation === undefined) return;
-  const { servers, searches, options } = isolation.dns;
-  const lines = [
-    ...(searches.length > 0 ? [`search ${searches.join(" ")}`] : []),
-    ...servers.map((server) => `nameserver ${server}`),
-    ...(options.length > 0 ? [`options ${options.join(" ")}`] : []),
-  ];
-  await replaceFile(disk, `${directory}/resolv.conf`, utf8(lines.map((line) => `${line}\n`).join("")), readable);
+  await replaceFile(disk, `${directory}/resolv.conf`, utf8(formatResolvConf(isolation.dns)), readable);
 }
 
 function hasOwnUsers({ config }: Readonly<SandboxRecord>): boolean {
