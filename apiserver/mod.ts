@@ -9,3 +9,4 @@ export { configurationOfFlags, type OidcFlags, parseAuthenticationConfiguration 
 export { parseTokenFile } from "./authn/static_tokens.ts";
 export { parseTokenWebhook } from "./authn/webhook.ts";
 export type { Exchange, Filter } from "./exchange.ts";
+export { encryptStore } from "./encryption/store.ts";

@@ -4,6 +4,7 @@ import type { Platform } from "../platform/mod.ts";
 import { adminClient } from "../cluster/api_access.ts";
 import type { ComponentStatus } from "../cluster/supervisor/control.ts";
 import { externalStorePki } from "../cluster/components/external_store.ts";
+import { type HostProblem, hostProblems } from "../cluster/doctor/host_problems.ts";
 import { describeFaults } from "../cluster/faults/names.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { askFaults, askSettledStatus, askStatus, type SupervisorStatus } from "../cluster/lifecycle/lifecycle.ts";
@@ -42,6 +43,8 @@ export interface ClusterStatus {
   readonly metrics: readonly { readonly component: string; readonly url: string }[];
   /** The machines with control planes; only on those of a cluster that has been opened to several. */
   readonly machines?: readonly MachineRow[];
+  /** What has changed on the host, each with its cure; absent if nothing has. */
+  readonly problems?: readonly HostProblem[];
   /** Only where this machine saves backups on a schedule. */
   readonly backups?: ScheduledBackups;
 }
@@ -90,8 +93,13 @@ async function leaseHolders(spec: ClusterSpec, platform: Platform): Promise<Map<
 }
 
 export async function statusJson(spec: ClusterSpec, platform: Platform): Promise<ClusterStatus> {
-  const components = await componentStatuses(spec, platform);
+  const supervisor = await askSettledStatus(spec.name, platform);
+  const [components, problems] = await Promise.all([
+    withLeaders(spec, supervisor, platform),
+    hostProblems(spec, supervisor, platform),
+  ]);
   return {
+    ...(problems.length === 0 ? {} : { problems }),
     name: spec.name,
     kubeconfig: `${dataDirectory(spec.name)}/${layout.kubeconfig}`,
     apiServer: balancerUrl(spec),

@@ -73,7 +73,7 @@ async function killProcesses(home: string): Promise<void> {
 
 export class Machine {
   readonly name: string;
-  readonly address: string;
+  address: string;
   readonly home: string;
   /** The command prefix that runs a program in the machine's network namespace. */
   readonly enter: string;
@@ -159,6 +159,12 @@ export class Machine {
   /** The switch's port goes down, so that the machine's peers hear nothing, not even a reset. */
   async setLink(state: "up" | "down"): Promise<void> {
     await shell(`ip link set port-${this.name} ${state}`);
+  }
+
+  /** Gives the machine's link another address, as a DHCP server might. */
+  async setAddress(address: string): Promise<void> {
+    await shell(`${this.enter} sh -ec 'ip address flush dev cable; ip address add ${address}/24 dev cable'`);
+    this.address = address;
   }
 
   killProcesses(): Promise<void> {

@@ -3,7 +3,7 @@
  * suspended, so a resume is a step forward.
  */
 import { alignedDelayMs } from "../base/aligned_delay.ts";
-import type { Clock, Millis, Timer, Timers } from "./mod.ts";
+import type { Clock, Millis, Timer, Timers } from "./time.ts";
 
 /** A smaller difference is jitter, or the rounding of API timestamps to seconds. */
 const stepMsMin = 2_000;

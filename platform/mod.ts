@@ -4,8 +4,11 @@
  */
 
 import type { Network } from "./network.ts";
+import type { Clock, Timers } from "./time.ts";
 
 export * from "./network.ts";
+export { type ClockStep, ClockSteps } from "./clock_steps.ts";
+export type { Clock, Millis, Timer, Timers } from "./time.ts";
 export { parseAddress } from "./address.ts";
 export type { Archives, FileTree, TreeEntry, TreeFile } from "./archives.ts";
 export { splice, type SpliceOptions } from "./splice.ts";
@@ -14,28 +17,6 @@ export type { UserModules } from "./user_modules.ts";
 export type { Ciphers } from "./ciphers.ts";
 export type { CertificateRequest, Certificates, KeyPair, SignRequest } from "./x509.ts";
 export { type ProcessId, runningProcessOf } from "./process_id.ts";
-
-/** Milliseconds. */
-export type Millis = number;
-
-export interface Clock {
-  /** Wall clock, milliseconds since the epoch. May step; for timestamps that people and other programs read. */
-  now(): Millis;
-  /** Milliseconds since an arbitrary start, fractional, never steps back. For every duration and deadline. */
-  monotonic(): Millis;
-}
-
-export interface Timer {
-  /** Idempotent; a cancelled timer never fires. */
-  cancel(): void;
-}
-
-export interface Timers {
-  /** Runs `fn` once, `delayMs` from now at the earliest. */
-  schedule(delayMs: Millis, fn: () => void): Timer;
-  /** Resolves after `delayMs`; rejects with the signal's reason when it aborts first. */
-  sleep(delayMs: Millis, signal?: AbortSignal): Promise<void>;
-}
 
 export interface Random {
   /** A float in [0, 1). */

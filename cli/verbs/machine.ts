@@ -11,8 +11,20 @@ const machineRemove = clusterVerb({
   run: async (cluster, { machine, wait }) => (await import("../machine.ts")).machineRemove(cluster, machine, wait),
 });
 
+const machineAddress = clusterVerb({
+  name: "address",
+  summary: "give this machine a new address, or tell it those of control-plane machines",
+  onWorkers: true,
+  takes: { addresses: { help: "this machine's ADDRESS, or MACHINE=ADDRESS", many: true } },
+  flags: { wait: waitFlag },
+  examples: ["machine address 192.168.2.5", "machine address a=192.168.2.5 b=192.168.2.6 c=192.168.2.7"],
+  notes: "It restarts this machine's components and containers. Other machines follow once they reach a control plane.",
+  run: async (cluster, { addresses, wait }) =>
+    (await import("../machine_address.ts")).machineAddress(cluster, addresses, wait),
+});
+
 export const machineVerbs: VerbGroup = {
   name: "machine",
-  summary: "manage the machines that have control planes",
-  verbs: [machineRemove],
+  summary: "manage the cluster's machines",
+  verbs: [machineRemove, machineAddress],
 };

@@ -9,6 +9,7 @@ import { dashboard } from "./dashboard.ts";
 import { dns } from "./dns.ts";
 import { doctor } from "./doctor.ts";
 import { down } from "./down.ts";
+import { encryptionVerbs } from "./encryption.ts";
 import { envtest } from "./envtest.ts";
 import { events } from "./events.ts";
 import { explore } from "./explore.ts";
@@ -75,6 +76,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   join,
   leave,
   machineVerbs,
+  encryptionVerbs,
   federationVerbs,
   backupVerbs,
   snapshotVerbs,

@@ -25,13 +25,15 @@ export const status = clusterVerb({
       const { text } = await statusTable(cluster, platform);
       const machines = state.machines && (await import("../machine.ts")).machinesText(state.machines);
       const backups = state.backups && (await import("../backup_schedule.ts")).backupsText(state.backups, Date.now());
+      const problems = state.problems?.map(({ cause, cure }) => `${cause}\n  ${cure}`).join("\n");
       print(
-        [text, machines, backups, isWorkerOnly(cluster) ? undefined : etcdctlHint(cluster)].filter(Boolean).join(
-          "\n\n",
-        ),
+        [text, machines, backups, isWorkerOnly(cluster) ? undefined : etcdctlHint(cluster), problems].filter(Boolean)
+          .join(
+            "\n\n",
+          ),
       );
     }
-    return state.components.every((each) => each.ready || definitionOf(each).isOptional)
+    return state.problems === undefined && state.components.every((each) => each.ready || definitionOf(each).isOptional)
       ? exitCode.ok
       : exitCode.notReady;
   },

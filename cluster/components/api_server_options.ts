@@ -168,6 +168,9 @@ function checked(what: string, check: () => unknown): void {
   }
 }
 
+/** In the cluster's directory. */
+export const encryptionPath = `${layout.config}/${files.encryption}`;
+
 function freshEncryption(): string {
   const secret = encodeBase64(crypto.getRandomValues(new Uint8Array(32)));
   return `apiVersion: apiserver.config.k8s.io/v1

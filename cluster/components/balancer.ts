@@ -11,6 +11,7 @@ import {
   type Timers,
 } from "../../platform/mod.ts";
 import { FirstToAnswer } from "./first_to_answer.ts";
+import { listenWhenPossible } from "./outside_listener.ts";
 
 export interface BalancerConfig {
   /** `tcp:127.0.0.1:6443`, `unix:run/api.sock`: clients come by any of them. */
@@ -226,13 +227,13 @@ export function startBalancer(
     for (const backend of added) void probe(backend);
   }
 
-  const listeners: Listener[] = [];
+  const listeners: Pick<Listener, "close">[] = [];
   async function start(): Promise<void> {
     const { listen, listenOutside = [] } = config;
-    for (const address of [...listen, ...listenOutside]) {
-      const isOutside = listenOutside.includes(address);
-      listeners.push(await network.streams.listen(address, {}, (client) => void accept(client, isOutside)));
-    }
+    const listenAt = (address: string, isOutside: boolean) =>
+      network.streams.listen(address, {}, (client) => void accept(client, isOutside));
+    for (const address of listen) listeners.push(await listenAt(address, false));
+    for (const address of listenOutside) listeners.push(await listenWhenPossible(() => listenAt(address, true), deps));
     await Promise.all(backends.map(probe));
   }
 

@@ -1,3 +1,4 @@
+import type { HostProblem } from "./host_problems.ts";
 import { type Check, type Finding, limited, missing, ok } from "./finding.ts";
 
 /** How one cluster of this user stands. */
@@ -11,6 +12,7 @@ export interface ClusterFacts {
   readonly firewall: string | null;
   /** The certificate that ends first. */
   readonly certificate: { readonly file: string; readonly endsAt: number } | null;
+  readonly problems?: readonly HostProblem[];
   readonly now: number;
 }
 
@@ -21,7 +23,7 @@ const renewedBeforeDays = 100;
 export const clusterChecks: readonly Check<ClusterFacts>[] = [
   {
     name: "health",
-    judge({ name, state, notReady }): readonly Finding[] {
+    judge({ name, state, notReady, problems = [] }): readonly Finding[] {
       switch (state) {
         case "broken":
           return missing("It has no cluster.json that could be read", `deno task cluster down --name ${name}`);
@@ -35,7 +37,7 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
         case "unresponsive":
           return missing("Its supervisor does not answer", `deno task cluster stop --name ${name}, then start`);
         case "running":
-          if (notReady.length === 0) return ok("every component is ready");
+          if (notReady.length === 0) return problems.length === 0 ? ok("every component is ready") : [];
           return missing(
             `Not ready: ${notReady.join(", ")}`,
             `deno task cluster logs --name ${name} ${notReady[0]}`,
@@ -43,13 +45,18 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
       }
     },
   },
+  ...(["clock", "address", "disk"] as const).map((name): Check<ClusterFacts> => ({
+    name,
+    judge: ({ problems = [] }) => findingsOf(problems, name),
+  })),
   {
     name: "firewall",
     judge: ({ firewall }) => firewall === null ? [] : missing("Another firewall is in the way of pods", firewall),
   },
   {
     name: "certificates",
-    judge({ name, state, certificate, now }) {
+    judge({ name, state, certificate, now, problems = [] }) {
+      if (problems.some(({ check }) => check === "certificates")) return findingsOf(problems, "certificates");
       if (certificate === null || state !== "running") return []; // A start renews them.
       const days = Math.floor((certificate.endsAt - now) / dayMs);
       if (days >= renewedBeforeDays) return ok(`valid for ${days} days, and renewed in time`);
@@ -63,3 +70,7 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
     },
   },
 ];
+
+function findingsOf(problems: readonly HostProblem[], name: HostProblem["check"]): Finding[] {
+  return problems.filter(({ check }) => check === name).flatMap(({ cause, cure }) => missing(cause, cure));
+}

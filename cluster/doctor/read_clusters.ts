@@ -10,6 +10,7 @@ import { isAlive } from "../host/processes.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { readSpec } from "../spec_file.ts";
 import type { ClusterFacts } from "./cluster_checks.ts";
+import { hostProblems } from "./host_problems.ts";
 
 /** Every cluster of this user, also a half-made one. */
 export async function readClusters(platform: Platform): Promise<ClusterFacts[]> {
@@ -25,12 +26,14 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
     throw error;
   });
   if (status === "unresponsive") return { ...facts, state: status };
+  const problems = await hostProblems(spec, status, platform);
   if (status === null) {
     const isOrphaned = (await recordedProcesses(dataDirectory(name))).some(isAlive);
-    return { ...facts, state: isOrphaned ? "orphaned" : "stopped" };
+    return { ...facts, problems, state: isOrphaned ? "orphaned" : "stopped" };
   }
   return {
     ...facts,
+    problems,
     state: "running",
     notReady: status.components.filter((each) => !each.ready).map((each) => each.name),
     firewall: await findFirewall(spec, platform),

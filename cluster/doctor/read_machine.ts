@@ -15,6 +15,7 @@ import type { Platform } from "../../platform/mod.ts";
 import type { MachineFacts } from "./machine_checks.ts";
 import { managerPrograms } from "./packages.ts";
 import { runtimeOf } from "../model/runtimes.ts";
+import { displacements, runningClustersOf } from "../lifecycle/displaced.ts";
 
 /** No cluster is given this part of 127/8: who listens there listens everywhere. */
 const nobodysAddress = "127.251.0.1";
@@ -59,8 +60,10 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
 
 /** A supervisor, and what it starts, are at home in their cluster's directory. */
 function findStrays(): number[] {
+  // The clusters of this home get a finding of their own, whose cure is `down`.
+  const own = displacements().flatMap(({ name }) => runningClustersOf(name).own).flatMap(({ processes }) => processes);
   return [...Deno.readDirSync("/proc")].map(({ name }) => Number(name)).filter((pid) => {
-    if (!Number.isSafeInteger(pid)) return false;
+    if (!Number.isSafeInteger(pid) || own.some((each) => each.pid === pid)) return false;
     try {
       return Deno.readLinkSync(`/proc/${pid}/cwd`).endsWith(" (deleted)") &&
         /\/(cluster\/|\.cache\/\w+\.)entry\//.test(Deno.readTextFileSync(`/proc/${pid}/cmdline`));

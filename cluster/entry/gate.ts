@@ -9,6 +9,7 @@ import { clusterCidr } from "../model/addresses.ts";
 import { mappedPortForwards } from "../network/port_mappings.ts";
 import { identify, recordProcess } from "../host/processes.ts";
 import { readOwnSpec } from "../spec_file.ts";
+import { listenWhenPossible } from "../components/outside_listener.ts";
 
 // The port forwarder of a rootless cluster, and its only Deno process on the host's network. It forwards the API's
 // port and mapped ports, pulls images, and carries the egress of pods and the control plane. It starts before the
@@ -30,7 +31,8 @@ if (spec.store !== undefined) {
   await forwardEtcd(spec.store.endpoints, spec.store.tls ? readTls(spec.store) : null, platform);
 }
 for (const { outside, inside } of [...portForwardsOf(spec), ...mappedPortForwards(spec)]) {
-  await forwardPort({ from: outside, to: inside }, network);
+  const listen = () => forwardPort({ from: outside, to: inside }, network);
+  await (outside === `tcp:${spec.listen}:${spec.port}` ? listenWhenPossible(listen, platform) : listen());
 }
 // Written last, so that a reader of this file finds every port forward listening.
 await recordProcess(layout.forwarderPid, identify(Deno.pid));

@@ -1,3 +1,4 @@
+import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { applyAddOns } from "../addons.ts";
 import { adminClient } from "../api_access.ts";
@@ -223,6 +224,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   if (displacementOf(name) !== null || await askStatus(name, platform) === null) {
     await requireContainers(spec);
     await stopProcesses(name, platform);
+    await requireOwnAddress(spec, options, platform);
     held.use(reserveSlice(spec.slice)); // Where it is taken, `withFreePort` says by which address.
     // It may have been stopped for years: its authority is at hand, its port perhaps another's.
     await renewCertificates(`${dataDirectory(name)}/${layout.pki}`, platform.clock.now());
@@ -255,6 +257,19 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   await publish(spec, { isNew: creation !== null, merge: hasUserContext(spec), waitMs: options.waitMs }, platform);
   if (creation !== null) await finishCreation(spec, creation, platform);
   return spec;
+}
+
+/** A store with a roster cannot listen without the machine's address. Other clusters start, and listen there once it is back. */
+async function requireOwnAddress(spec: ClusterSpec, options: BringUpOptions, platform: Platform): Promise<void> {
+  if (spec.listen === undefined && spec.joined === undefined) return;
+  const { addressProblem } = await import("../machines/readdress.ts");
+  // At boot, the network may come up a little later.
+  const timeoutMs = spec.machineId === undefined ? 0 : options.waitMs / 2;
+  await poll(platform, { timeoutMs, intervalMs: 250 }, () => addressProblem(spec) === null);
+  const problem = addressProblem(spec);
+  if (problem === null) return;
+  if (spec.machineId !== undefined) throw notReadyError(problem.cause, { hint: problem.cure });
+  options.onProgress({ kind: "log", line: `${problem.cause}. To use another: ${problem.cure}` });
 }
 
 /** Whether the user's kubeconfig gets its context. A federation's member has none, so that kubectl stays with the hub. */

@@ -21,7 +21,7 @@ import { allSlices, claimSlice, pickPort } from "../network/slices.ts";
 import type { ClusterSpec, PortMapping, ProxyMode, StoreBug } from "../model/spec.ts";
 import { checkName, writeSpec } from "../spec_file.ts";
 import { readStoreRequest, type StoreRequest } from "../components/store_options.ts";
-import { isFree, requireLoopback } from "../network/taken_addresses.ts";
+import { addressesForOthers, isFree, requireLoopback } from "../network/taken_addresses.ts";
 import { whyNotFree } from "../network/virtual_ip.ts";
 import type { TimerProfile } from "../model/timers.ts";
 
@@ -89,10 +89,7 @@ function checkRequest(request: UpRequest): void {
 }
 
 export function checkListen(address: string, port: number | undefined): void {
-  const others = Deno.networkInterfaces()
-    // Bridges of pods are nobody else's.
-    .filter(({ family, address, name }) => family === "IPv4" && !address.startsWith("127.") && !name.startsWith("sp-"))
-    .map((each) => each.address);
+  const others = addressesForOthers();
   if (others.includes(address)) {
     if (port === undefined || isFree(address, port)) return;
     throw failedError(`Cannot listen on ${address}:${port}: it is in use`);

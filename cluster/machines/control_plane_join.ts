@@ -100,7 +100,7 @@ export async function enterRoster(
 ): Promise<Published> {
   const port = freeMemberPort(entry.address, [entry.apiPort]);
   const entered = await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, async () => {
-    const published = await changeRoster(admin, ({ roster }) => {
+    const published = await changeRoster(admin, ({ roster, settings }) => {
       const leftover = roster.machines.find((each) => isLeftover(each, entry));
       if (leftover?.state === "leaving") return null;
       if (leftover !== undefined) return { roster: withMachine(roster, leftover.id, { state: "leaving" }) };
@@ -112,6 +112,8 @@ export async function enterRoster(
         // The components, and then the store's copy, may each take this long.
         deadline: platform.clock.now() - clockAheadMs + 2 * waitMs,
         version: ownVersions.sauropod,
+        // The caller installs these keys before an apiserver starts.
+        ...settings.encryptionKeys && { keyGeneration: settings.encryptionKeys.generation },
       };
       return { roster: { ...roster, nextMember: roster.nextMember + 1, machines: [...roster.machines, machine] } };
     });

@@ -8,9 +8,10 @@ import { adminClient, adminTls } from "../api_access.ts";
 import { watermarkPath } from "../components/store_data.ts";
 import type { MachineControl } from "./control.ts";
 import { storeMembers, storeName } from "../model/addresses.ts";
-import { isNewer, otherMachines, ownMachine, serverOf, withMachine } from "../model/roster.ts";
+import { isNewer, otherMachines, ownMachine, serverOf, withAddressChanges, withMachine } from "../model/roster.ts";
 import { type ClusterSettings, type ClusterSpec, isWorkerOnly, withSettings } from "../model/spec.ts";
 import { ownVersions } from "../supervisor/versions.ts";
+import { isPublishing, publishAddress } from "./readdress.ts";
 import { changeRoster, directClient, type Published, readRoster } from "./roster_object.ts";
 
 const controlPlanePeriodMs = 1_000;
@@ -24,7 +25,7 @@ export function withRoster(spec: ClusterSpec, { roster, settings }: Published): 
   const isOut = state === undefined || (state === "leaving" && roster.epoch !== spec.roster?.epoch);
   // A removed machine keeps its last roster and its store id: its data can still be recovered.
   if (spec.machineId !== undefined && isOut) return { ...spec, isRemoved: true };
-  return { ...withSettings(spec, settings), version: 2, roster };
+  return { ...withSettings(spec, settings), version: 2, ...withAddressChanges(roster, spec) };
 }
 
 /** Gives the members that `after` adds on this machine their certificates, and lets them begin without a log. */
@@ -113,9 +114,26 @@ export async function followRoster(control: MachineControl, stopped: AbortSignal
     });
   }
 
+  let followKeys: ((client: RestClient) => Promise<void>) | undefined;
+  let publishing: Promise<void> | null = null;
+
+  /** Does what the cluster waits for from this machine: it publishes a new address, and takes over new keys. */
+  async function publishOwnState(spec: ClusterSpec): Promise<void> {
+    const needsKeys = spec.machineId !== undefined &&
+      ownMachine(spec)?.keyGeneration !== spec.encryptionKeys?.generation;
+    if (!needsKeys && !isPublishing(spec)) return;
+    using client = directClient(serversOf(spec), { tls: adminTls(spec), requestTimeoutMs: responseMs }, platform);
+    await publishAddress(control, client);
+    // Loaded when needed: few clusters ever rotate a key.
+    if (needsKeys) await (followKeys ??= (await import("./key_distribution.ts")).keyFollower(control))(client);
+  }
+
   while (!stopped.aborted) {
     const spec = await control.readSpec();
     const servers = serversOf(spec);
+    publishing ??= publishOwnState(spec)
+      .catch((error) => platform.log.warn("cannot publish this machine's state", { error: errorMessage(error) }))
+      .finally(() => publishing = null);
     for (const [server, client] of clients) {
       if (!servers.includes(server) && clients.delete(server)) client[Symbol.dispose]();
     }

@@ -7,6 +7,7 @@ import type { RestClient } from "../../client/types.ts";
 import { callHttps } from "../../platform/deno/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { chooseRuntime, type RuntimeChoice } from "../choose_runtime.ts";
+import { unseal, writeConfiguration } from "./key_distribution.ts";
 import { failedError, notReadyError, usageError } from "../errors.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
@@ -39,7 +40,7 @@ export interface JoinRequest extends JoinTarget {
 
 /** Control planes issue certificates and tokens for each other, and compare deadlines. */
 const controlPlaneSkewMs = 60_000;
-/** Certificates are backdated by this much. */
+/** Certificates of earlier versions are backdated by this much. */
 const workerSkewMs = 300_000;
 
 /**
@@ -98,6 +99,9 @@ export async function provisionJoined(
       { ...discovered, waitMs },
       platform,
     );
+    // The key may have been rotated since the token was created.
+    const rotated = await unseal(directory, published.settings);
+    if (rotated !== null) await writeConfiguration(directory, rotated);
     const { schedulerProfiles } = keys;
     controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
   }

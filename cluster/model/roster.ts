@@ -36,6 +36,16 @@ export interface RosterMachine {
   /** The cluster was created on it. Its Nodes have no annotation with their machine's address. */
   readonly isFirst?: true;
   readonly version: string;
+  /** The generation of the settings' `encryptionKeys` that its apiservers use; absent: 0. */
+  readonly keyGeneration?: number;
+}
+
+/** A machine's new address, which this machine was told before the cluster has published it. */
+export interface AddressChange {
+  /** The machine's ID in the roster. */
+  readonly id: string;
+  readonly from: string;
+  readonly to: string;
 }
 
 export interface MachineRoster {
@@ -53,6 +63,7 @@ export interface RosterFields {
   readonly roster?: MachineRoster;
   /** This machine's entry in the roster; absent on a worker. */
   readonly machineId?: string;
+  readonly addressChanges?: readonly AddressChange[];
   /** The cluster has removed this machine, or was recovered without it. Nothing runs here any more. */
   readonly isRemoved?: true;
 }
@@ -86,6 +97,20 @@ export function isNewer(roster: MachineRoster, than: MachineRoster | undefined):
 
 export function withMachine(roster: MachineRoster, id: string, fields: Partial<RosterMachine>): MachineRoster {
   return { ...roster, machines: roster.machines.map((each) => each.id === id ? { ...each, ...fields } : each) };
+}
+
+/** A published roster with the changes of address that it does not have yet, and those changes. */
+export function withAddressChanges(
+  roster: MachineRoster,
+  { addressChanges, machineId = "" }: RosterFields,
+): RosterFields {
+  if (addressChanges === undefined) return { roster };
+  // This machine's own change stays until it has published all of it.
+  const pending = addressChanges.filter(({ id, from }) =>
+    id === machineId || roster.machines.some((each) => each.id === id && each.address === from)
+  );
+  const moved = pending.reduce((each, { id, to }) => withMachine(each, id, { address: to }), roster);
+  return { roster: moved, addressChanges: pending };
 }
 
 export function withRetired(roster: MachineRoster, numbers: readonly number[]): MachineRoster {

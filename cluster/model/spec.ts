@@ -81,6 +81,8 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly storeOnly?: boolean;
   /** What the apiservers were told beyond the default. */
   readonly apiServer?: ApiServerOptions;
+  /** The EncryptionConfiguration of the latest rotation on several machines, which only control planes can decrypt. */
+  readonly encryptionKeys?: { readonly generation: number; readonly sealed: string };
   /** Absent: none. Null: it was ended, which other machines must learn. */
   readonly backupSchedule?: BackupSchedule | null;
   /** What the schedulers were told; absent: the default profile alone. */
@@ -128,6 +130,7 @@ const machineFields = [
   "joined",
   "roster",
   "machineId",
+  "addressChanges",
   "isRemoved",
 ] as const satisfies readonly (keyof ClusterSpec)[];
 
@@ -148,6 +151,7 @@ const sharedFields = [
   "storeOnly",
   "apiServer",
   "backupSchedule",
+  "encryptionKeys",
   "traceSamplingPerMillion",
   "allocateNodeCidrs",
   "isolateNodes",

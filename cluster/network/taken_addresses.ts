@@ -57,3 +57,10 @@ export function isFree(hostname: string, port: number): boolean {
     return !(error instanceof Deno.errors.AddrInUse);
   }
 }
+
+/** The addresses at which other machines may reach this one. The bridges of pods are not among them. */
+export function addressesForOthers(): string[] {
+  return Deno.networkInterfaces()
+    .filter(({ family, address, name }) => family === "IPv4" && !address.startsWith("127.") && !name.startsWith("sp-"))
+    .map((each) => each.address);
+}

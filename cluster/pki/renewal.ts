@@ -109,6 +109,12 @@ export async function renewCertificates(directory: string, now: number): Promise
   return { certificates: renewed, wasTooLate };
 }
 
+/** The name of a certificate in `directory` that has ended or has not begun; null if all are valid. */
+export async function invalidCertificate(directory: string, now: number): Promise<string | null> {
+  const isValid = ({ parsed }: Found) => parsed.validFromDate.getTime() <= now && now <= parsed.validToDate.getTime();
+  return (await readCertificates(directory)).find((each) => !isValid(each))?.file ?? null;
+}
+
 /** Not by the certificate's own dates: a renewed one keeps its beginning, and would seem to have a longer life each time. */
 function validity(certificate: X509Certificate): Validity {
   const days = certificate.ca ? limits.authorityDays : limits.leafDays;
@@ -120,13 +126,18 @@ function isIssuedBy({ parsed }: Found, authority: Found): boolean {
   return parsed.issuer === authority.parsed.subject && parsed.verify(authority.parsed.publicKey);
 }
 
-/** Authorities whose key is here, and what they signed. */
-async function certificatesIn(directory: string): Promise<{ authorities: Found[]; leaves: Found[] }> {
+async function readCertificates(directory: string): Promise<Found[]> {
   const all: Found[] = [];
   for await (const { name } of Deno.readDir(directory)) {
     const cert = name.endsWith(".crt") ? await readTextIfPresent(`${directory}/${name}`) : null;
     if (cert !== null) all.push({ file: name, cert, parsed: new X509Certificate(cert) });
   }
+  return all;
+}
+
+/** Authorities whose key is here, and what they signed. */
+async function certificatesIn(directory: string): Promise<{ authorities: Found[]; leaves: Found[] }> {
+  const all = await readCertificates(directory);
   const own = all.filter(({ file }) =>
     file.endsWith("ca.crt") && exists(`${directory}/${file.replace(/crt$/, "key")}`)
   );

@@ -1,4 +1,5 @@
 import { startApiServer } from "../../apiserver/mod.ts";
+import { omitUndefined } from "../../base/objects.ts";
 import { startKubelet } from "../../kubelet/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { Member } from "../../store/mod.ts";
@@ -28,6 +29,8 @@ export interface SimSettings {
   readonly capacity: Readonly<Record<string, string>>;
   /** Signatures end in an order that no seed decides, so by default a request for a token gets an error. */
   readonly tokenKeys?: Parameters<typeof apiServerConfig>[1] | undefined;
+  /** Applied entries between two snapshots of a store member. */
+  readonly snapshotEntries?: number | undefined;
 }
 
 type Start = (context: InstanceContext, settings: SimSettings) => Promise<Running> | Running;
@@ -43,8 +46,11 @@ const noRoutes: PodRoutes = { open: async () => null, close: async () => {}, adm
  * them: simulated connections carry whole messages and not bytes, and all hosts share one address space.
  */
 export const simulatedKinds: Readonly<Partial<Record<ComponentKind, Start>>> = {
-  async store(context) {
-    const member = await startStoreInstance(context, { segmentBytes, isAllRemote: true });
+  async store(context, { snapshotEntries }) {
+    const member = await startStoreInstance(
+      context,
+      omitUndefined({ segmentBytes, isAllRemote: true, snapshotEntries }),
+    );
     return { component: member, member, leads: () => member.status().leaderId === context.instance.name };
   },
   async apiserver(context, { tokenKeys = { privateKeyPem: "", publicKeyPem: "" } }) {

@@ -14,9 +14,10 @@ import { type SimKind, SimProcess } from "./process.ts";
 import { type SimSite, SimSupervisor } from "./supervisor.ts";
 
 export interface FleetOptions
-  extends Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation"> {
+  extends Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation" | "storeOptions"> {
   readonly capacity: SimSite["capacity"];
   readonly tokenKeys?: SimSite["tokenKeys"];
+  readonly snapshotEntries?: number;
   /** For one of several clusters in a world: its name, and the second byte of its components' addresses. */
   readonly among?: { readonly name: string; readonly slice: number };
 }
@@ -35,7 +36,7 @@ export class Fleet {
   /** As the reshape lock of a live cluster. */
   readonly #changes = new Mutex();
 
-  constructor(world: World, { capacity, tokenKeys, among, ...shape }: FleetOptions) {
+  constructor(world: World, { capacity, tokenKeys, snapshotEntries, among, ...shape }: FleetOptions) {
     const { name, slice } = among ?? { name: "sim", slice: 64 };
     const prefix = among === undefined ? "" : `${name}/`;
     this.admin = world.host(`${prefix}admin`);
@@ -46,6 +47,7 @@ export class Fleet {
       prefix,
       capacity,
       tokenKeys,
+      snapshotEntries,
     };
     this.first = new SimSupervisor(this.#site, {
       version: 1,

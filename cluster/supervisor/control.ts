@@ -1,5 +1,5 @@
 import { utf8 } from "../../base/bytes.ts";
-import type { FrameConnection, Network } from "../../platform/mod.ts";
+import type { ClockStep, FrameConnection, Network } from "../../platform/mod.ts";
 import { asFaultChange, type FaultChange, type FaultTable } from "../faults/table.ts";
 import { fieldsOf } from "../json.ts";
 import type { MemoryGrowth } from "../model/memory_growth.ts";
@@ -71,6 +71,8 @@ export type ControlResponse =
     /** The format of rosters that it understands; absent: none. */
     readonly rosterFormat?: number;
     readonly components: readonly ComponentStatus[];
+    /** The latest step of this machine's clock. */
+    readonly clockStep?: ClockStep | null;
   }
   /** `silent`: components that run and have not said that they know of it. */
   | { readonly op: "faults"; readonly table: FaultTable; readonly silent: readonly string[] }

@@ -1,4 +1,4 @@
-import type { FrameConnection, Log, Timers } from "../../platform/mod.ts";
+import type { ClockSteps, FrameConnection, Log, Timers } from "../../platform/mod.ts";
 import { describeFaults } from "../faults/names.ts";
 import type { FaultPublisher } from "../faults/publisher.ts";
 import { type ControlRequest, type ControlResponse, decodeRequest, encodeControl } from "./control.ts";
@@ -13,6 +13,7 @@ const connectionsMax = 1_024;
 export interface ControlTarget {
   readonly host: ProcessHost;
   readonly faults: FaultPublisher;
+  readonly steps: ClockSteps;
   reload(): Promise<void>;
   relink(): Promise<void>;
   replace(name: string): Promise<void>;
@@ -75,6 +76,7 @@ function handle(
           supervisorPid: Deno.pid,
           versions: ownVersions,
           rosterFormat,
+          clockStep: target.steps.last(),
           components: host.statuses(),
         });
       return request.whileReady === undefined ? status() : held.hold(request.whileReady, status);

@@ -1,5 +1,5 @@
 import { Mutex, poll } from "../../platform/async/mod.ts";
-import type { Component, Listener, Platform } from "../../platform/mod.ts";
+import { ClockSteps, type Component, type Listener, type Platform } from "../../platform/mod.ts";
 import { createFaultPublisher, encodeTable } from "../faults/publisher.ts";
 import { type FaultTable, noFaults } from "../faults/table.ts";
 import { layout, writeTextAtomic } from "../home.ts";
@@ -55,6 +55,7 @@ export function startSupervisor(
   let stopping: Promise<void> | null = null;
   let listener: Listener | null = null;
   const changes = new Mutex();
+  const steps = new ClockSteps(deps.clock);
   const saveFaults = (table: FaultTable) =>
     writeTextAtomic(`${config.dataDirectory}/${layout.faults}`, encodeTable(table));
   const faults = createFaultPublisher({ save: saveFaults }, { timers, encode: encodeControl });
@@ -101,6 +102,7 @@ export function startSupervisor(
     const accept = controlHandler({
       host,
       faults,
+      steps,
       reload,
       relink: () => serialized(async () => await config.relink?.()),
       replace: (name) => serialized(() => replace(name)),
@@ -116,6 +118,7 @@ export function startSupervisor(
     host.checkMemory();
     every(memoryCheckMs, () => host.checkMemory());
     every(heartbeatMs, () => host.checkHealth());
+    every(heartbeatMs, () => steps.totalMs());
   }
 
   return {

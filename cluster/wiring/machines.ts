@@ -53,7 +53,13 @@ export function startMachinesInstance(
     },
   }, { ...platform, client: componentClient("machines", electionTransport(context, tls)) });
   const controller = startMachineController({
-    identity: { podPrefix: podPrefix(spec), homeAddress: firstMachineAddress(spec), joinedAs },
+    identity: {
+      podPrefix: podPrefix(spec),
+      get homeAddress() {
+        return firstMachineAddress(currentSpec());
+      },
+      joinedAs,
+    },
     routes,
     apiNames: apiNames(spec),
     ...(isWorkerOnly(spec) ? {} : { isLeader: () => election?.isLeader ?? true }),

@@ -15,7 +15,7 @@ import {
 import { storeAccess } from "../components/store_access.ts";
 import { installStaged, storeIdOf, watermarkOf } from "../components/store_data.ts";
 import { memberOptions } from "../components/store_options.ts";
-import { firstStoreMembers } from "../model/addresses.ts";
+import { firstStoreMembers, storeName } from "../model/addresses.ts";
 import { maxControlPlanes } from "../model/limits.ts";
 import { localMemberAddresses, raftMembersOf, storeClientAddresses } from "../model/topology.ts";
 import type { InstanceContext } from "./context.ts";
@@ -27,7 +27,9 @@ const detailMs = 1_000;
 
 export async function startStoreInstance(
   { spec, instance, timers, platform, identity, reportRole }: InstanceContext,
-  { tracer, ...hostConfig }: Pick<MemberConfig, "segmentBytes" | "isAllRemote"> & { readonly tracer?: Tracer },
+  { tracer, ...hostConfig }: Pick<MemberConfig, "segmentBytes" | "isAllRemote" | "snapshotEntries"> & {
+    readonly tracer?: Tracer;
+  },
 ): Promise<Member> {
   const { bug } = spec;
   if (bug !== undefined) platform.log.warn("TEST-ONLY: this store is wrong on purpose", { bug });
@@ -41,6 +43,8 @@ export async function startStoreInstance(
       ...(spec.roster === undefined ? {} : {
         tls: identity(instance.name, "etcd-ca"),
         localAddresses: localMemberAddresses(spec),
+        movedMembers: spec.roster.machines.filter(({ id }) => spec.addressChanges?.some((each) => each.id === id))
+          .flatMap(({ members }) => members.map(({ number }) => storeName(number))),
         formerClusterIds: spec.formerStoreIds ?? [],
         maxLearners: maxControlPlanes,
       }),

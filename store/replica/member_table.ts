@@ -58,7 +58,8 @@ export class MemberTable {
   #addressesOf(id: string): MemberAddresses | undefined {
     const [given, logged] = [this.#given.get(id), this.#directory.addresses(id)];
     if (given === undefined || logged === undefined) return given ?? logged;
-    const { tls, localAddresses } = this.#config;
+    const { tls, localAddresses, movedMembers } = this.#config;
+    if (movedMembers?.includes(id)) return given;
     const isLocal = id === this.#id || !isTcp(given.peerAddress) || localAddresses?.has(given.peerAddress) === true;
     return tls !== undefined && !isLocal && isTcp(logged.peerAddress) ? logged : given;
   }

@@ -46,6 +46,8 @@ export interface ReplicaConfig extends RouteConfig {
    * they are also who belongs to the cluster: then the same on every member.
    */
   readonly members: readonly { readonly id: string; readonly peerAddress: Address; readonly clientAddress: Address }[];
+  /** Members whose address in `members` is newer than the log's. Without it, no quorum could form after all have moved. */
+  readonly movedMembers?: readonly string[];
   /** A new data directory belongs to a member that was, or will be, added to a running cluster. */
   readonly join?: boolean;
   readonly dataDirectory: string;

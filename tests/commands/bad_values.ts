@@ -45,6 +45,7 @@ function goodValues(test: TestHome, verb: string): Readonly<Record<string, strin
     name: "app:2",
     member: "store-0",
     machine: "worker-1",
+    addresses: "192.0.2.1",
     token: "abcdef.0123456789abcdef",
     discoveryTokenCaCertHash: `sha256:${"0".repeat(64)}`,
     server: "127.0.0.1:1",

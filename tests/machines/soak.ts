@@ -11,6 +11,7 @@ import { until } from "../../platform/deno/test_wait.ts";
 import { cliFlags, root, run, succeeded } from "../e2e/harness.ts";
 import { homeVariables, type Machine, shell, subnet } from "../../experiments/machines.ts";
 import { Application } from "./application.ts";
+import { defineChangeTests } from "./changes.ts";
 import { defineExperimentTests } from "./experiment.ts";
 import { defineFigureTests } from "./figures.ts";
 import { eventually, figure, makeNetwork, readySince, secondsOf, setting, sleep, Writer } from "./network.ts";
@@ -27,6 +28,7 @@ async function namesIn(client: RestClient): Promise<string[]> {
 asRootInOwnNetwork(import.meta.url, () => {
   defineFigureTests();
   defineExperimentTests();
+  defineChangeTests();
 
   Deno.test(
     skipIf(requires("curl"), "replacement: every machine in turn, the first one first, then a worker joins"),

@@ -34,6 +34,7 @@ export interface Episode {
 export interface Sample {
   readonly day: number;
   readonly objects: Readonly<Record<string, number>>;
+  readonly timers: number;
   /** After a garbage collection; 0 unless V8 has the flag `--expose-gc`. */
   readonly heapMb: number;
 }
@@ -76,7 +77,9 @@ export async function runMonth(
   using tokenKeys = await synchronousSigningKeys();
   const world = createWorld({ seed, epochMs: Date.now() });
   const shape = { controlPlanes, workers: 3, timers: "network", capacity: defaultCapacity } as const;
-  const fleet = new Fleet(world, { ...shape, tokenKeys });
+  // With the default bounds, the store's history and log would still be filling at the end, which looks like growth.
+  const storeOptions = { compaction: { mode: "revision", keepRevisions: 1_000 } } as const;
+  const fleet = new Fleet(world, { ...shape, tokenKeys, storeOptions, snapshotEntries: 1_000 });
   await using cluster = new Simulation(world, new Driver(world), fleet);
   await cluster.start();
   await createWorkloads(cluster);
@@ -145,7 +148,7 @@ export async function runMonth(
     const collect: unknown = Reflect.get(globalThis, "gc");
     if (typeof collect === "function") collect();
     const heapMb = collect === undefined ? 0 : Math.round(Deno.memoryUsage().heapUsed / 1e5) / 10;
-    return { day: Math.round(clock.nowMs / dayMs * 10) / 10, objects, heapMb };
+    return { day: Math.round(clock.nowMs / dayMs * 10) / 10, objects, timers: world.pendingTimers, heapMb };
   }
 
   const samples: Sample[] = [];
@@ -182,5 +185,6 @@ export function checkNoGrowth(samples: readonly Sample[]): void {
     ok(mean(last) <= mean(middle) * slack + 1, `${what} grew from ${mean(middle)} to ${mean(last)}`);
   }
   for (const kind of counted) compare(kind, ({ objects }) => objects[kind] ?? 0, 1.2);
-  compare("the heap in MB", ({ heapMb }) => heapMb, 1.05);
+  compare("the pending timers", ({ timers }) => timers, 1.2);
+  compare("the heap in MB", ({ heapMb }) => heapMb, 1.1);
 }

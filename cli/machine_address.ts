@@ -1,0 +1,24 @@
+import { isIpv4 } from "../api/names.ts";
+import { usageError } from "../cluster/errors.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { whyNotHoldable } from "../cluster/network/virtual_ip.ts";
+import { changeAddresses } from "../cluster/reshape/addresses.ts";
+import { note, ok } from "./output.ts";
+import { show } from "./up.ts";
+
+/** `cluster machine address` */
+export async function machineAddress(spec: ClusterSpec, words: readonly string[], waitMs: number): Promise<void> {
+  const moves = words.map((word) => {
+    const [, name = null, address = ""] = /^(?:([^=]+)=)?([^=]*)$/.exec(word) ?? [];
+    if (isIpv4(address) && !/^(0|127|22[4-9]|2[3-5]\d)\./.test(address)) return [name, address] as const;
+    throw usageError(
+      `Invalid address "${word}": use ADDRESS or MACHINE=ADDRESS, with an IPv4 address that others reach`,
+    );
+  });
+  const { virtualIp, listen } = await changeAddresses(spec.name, moves, { waitMs, onProgress: show }, toolPlatform());
+  for (const [name, address] of moves) ok(`${name ?? "this machine"} is at ${address}`);
+  const whyNot = virtualIp === undefined || listen === undefined ? null : whyNotHoldable(virtualIp, listen);
+  if (whyNot !== null) note(`this machine cannot hold the virtual IP ${virtualIp}: ${whyNot}`);
+  if (listen !== spec.listen) note("a machine that reaches no other control plane must be told: status there says how");
+}

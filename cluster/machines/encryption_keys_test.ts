@@ -1,0 +1,38 @@
+import { deepEqual } from "node:assert/strict";
+import { readsWrites, rulesOf, withoutOldKeys, withReadKey, withWriteKey } from "./encryption_keys.ts";
+
+const secret = (byte: number) => new Uint8Array(32).fill(byte).toBase64();
+const text = `apiVersion: apiserver.config.k8s.io/v1
+kind: EncryptionConfiguration
+resources:
+  - resources: [events]
+    providers: [identity: {}, aesgcm: { keys: [{ name: unused, secret: "${secret(1)}" }] }]
+  - resources: [secrets]
+    providers: &shared
+      - secretbox: { keys: [{ name: first, secret: "${secret(2)}" }] }
+      - aescbc: { keys: [{ name: older, secret: "${secret(3)}" }] }
+      - identity: {}
+  - resources: [configmaps]
+    providers: *shared
+`;
+
+Deno.test("each step of a rotation can read what its neighbours write, and rules that encrypt nothing stay", () => {
+  const read = withReadKey(text, { name: "new", secret: secret(4) });
+  const write = withWriteKey(read, "new");
+  const last = withoutOldKeys(write);
+  const names = (of: string) =>
+    rulesOf(of).map(({ providers }) => providers.map((it) => "name" in it ? it.name : "-").join(" "));
+  deepEqual(names(read), ["- unused", "first new older -", "first new older -"]);
+  deepEqual(names(write), ["- unused", "new first older -", "new first older -"]);
+  deepEqual(names(last), ["- unused", "new -", "new -"]);
+  const pairs = [[read, text], [text, read], [write, read], [read, write], [last, write], [text, write], [last, read]];
+  deepEqual(pairs.map(([next = "", present = ""]) => readsWrites(next, present)), [
+    true,
+    true,
+    true,
+    true,
+    true,
+    false,
+    false,
+  ]);
+});
