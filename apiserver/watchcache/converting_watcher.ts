@@ -52,6 +52,10 @@ export class ConvertingWatcher implements Subscriber {
     });
   }
 
+  endIfStalled(): void {
+    this.#inner?.endIfStalled();
+  }
+
   bookmark(revision: number): void {
     if (this.#options.bookmark !== null) this.#queue((inner) => inner.bookmark(revision));
   }

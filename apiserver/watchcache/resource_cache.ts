@@ -16,6 +16,8 @@ export interface Subscriber {
   offer(change: Change): void;
   /** Everything up to `revision` was offered; a chance to send a bookmark. */
   bookmark(revision: number): void;
+  /** Ends the watch if its client has read nothing since the last call, although there was something to read. */
+  endIfStalled?(): void;
   end(): void;
 }
 
@@ -156,9 +158,14 @@ export class ResourceCache {
     return trigger === null ? this.#everything.has(subscriber) : this.#triggered.get(trigger)?.has(subscriber) === true;
   }
 
+  /** To be called once in a bookmark period. */
   bookmark(revision: number): void {
-    for (const subscriber of this.#everything) subscriber.bookmark(revision);
-    for (const set of this.#triggered.values()) for (const subscriber of set) subscriber.bookmark(revision);
+    for (const set of [this.#everything, ...this.#triggered.values()]) {
+      for (const subscriber of set) {
+        subscriber.endIfStalled?.();
+        subscriber.bookmark(revision);
+      }
+    }
   }
 
   /** Forgets the changes up to `revision`, except the newest few. A watch that resumes before them reads the store. */

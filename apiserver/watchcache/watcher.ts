@@ -39,6 +39,8 @@ export class Watcher implements Subscriber {
   #queue: Uint8Array<ArrayBuffer>[] = [];
   #queuedBytes = 0;
   #wanted = false;
+  /** Frames were waiting at the last {@linkcode endIfStalled}, and the client has asked for none since. */
+  #isBehind = false;
   readonly #flush = () => this.#drain();
   #ending = false;
   #ended = false;
@@ -56,6 +58,7 @@ export class Watcher implements Subscriber {
       },
       pull: () => {
         this.#wanted = true;
+        this.#isBehind = false;
         this.#drain();
       },
       cancel: () => this.#finish("client"),
@@ -85,6 +88,11 @@ export class Watcher implements Subscriber {
     if (this.#options.bookmark === null || this.#ended || revision <= this.#revision) return;
     this.#revision = revision;
     this.#push(this.#options.bookmark(revision));
+  }
+
+  endIfStalled(): void {
+    if (this.#isBehind) this.#finish("stalled");
+    this.#isBehind = !this.#wanted && !this.#isEmpty();
   }
 
   /** A last frame (an ERROR, say), then the end. */

@@ -114,3 +114,14 @@ function standingTime() {
   const time = new VirtualTime();
   return { clock: time, timers: time };
 }
+
+Deno.test("endIfStalled() ends a watch that was not read between two calls, and no idle or slow one", async () => {
+  const [idle, slow, stalled] = [watcher(), watcher(), watcher()];
+  const reader = slow.watcher.body.getReader();
+  for (let revision = 1; revision <= 3; revision++) {
+    for (const each of [slow, stalled]) each.watcher.offer(new Change(resource, revision, object("a", revision), null));
+    for (const each of [idle, slow, stalled]) each.watcher.endIfStalled();
+    assert.deepEqual([idle.ended, slow.ended, stalled.ended], [[], [], revision > 1 ? ["stalled"] : []]);
+    await reader.read();
+  }
+});
