@@ -21,6 +21,9 @@ interface Series {
   countAtMs: number;
 }
 
+/** These fields only say how far a back-off has come. */
+const retryFields = /,"(waitMs|delayMs|attempts?|retries|failures)":[\d.]+/g;
+
 /** Numbers in a problem's fields and sentences vary between attempts. Those in names, such as `store-1`, tell things apart. */
 function withoutNumbers(text: string): string {
   return text.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.e+-]*/g, (token) => {
@@ -50,7 +53,7 @@ export class LogRepeats {
     if (nowMs >= this.#sweepAtMs) this.writeCounts(nowMs);
     const isProblem = record.level !== "info";
     const message = `${record.level} ${record.msg}`;
-    text = text.slice(0, limits.comparedChars);
+    text = text.slice(0, limits.comparedChars).replace(retryFields, "");
     let key = isProblem ? withoutNumbers(text) : text;
     // A problem of very many objects, or with a new name each time, becomes one series.
     const isCrowded = this.#series.has(message) || (this.#seriesOfMessage.get(message) ?? 0) >= limits.seriesPerMessage;

@@ -19,7 +19,10 @@ function testLog() {
 
 Deno.test("a warning that repeats is logged once, and then as counts that add up", () => {
   const { log, records, hold, total } = testLog();
-  hold(3 * hourMs, () => log.with({ peer: "store-1" }).warn("cannot dial", { error: new Error("refused") }));
+  hold(
+    3 * hourMs,
+    (attempt) => log.with({ peer: "store-1" }).warn("cannot dial", { attempt, error: new Error("refused") }),
+  );
   deepEqual(records().map(({ repeats }) => repeats), [undefined, 11, 120, 720, 720]);
   log.writeCounts?.("all");
   equal(total(), 3 * 720);
