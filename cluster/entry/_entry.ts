@@ -1,5 +1,11 @@
 import { buildLabels } from "../../api/version.ts";
-import { collectProcess, createDisturbablePlatform, forgetStart, keepWritingCounts } from "../../platform/deno/mod.ts";
+import {
+  collectAtRest,
+  collectProcess,
+  createDisturbablePlatform,
+  forgetStart,
+  keepWritingCounts,
+} from "../../platform/deno/mod.ts";
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { exists, tryRead } from "../host/files.ts";
 import { onSignals } from "../host/processes.ts";
@@ -43,6 +49,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   const { platform } = disturbable;
   showProcess(platform.metrics);
   keepWritingCounts(platform);
+  collectAtRest(platform.timers);
   // Before anything is dialled: a component that starts again inside a partition stays inside it.
   applyTable(name, decodeTable(tryRead(layout.faults)), disturbable);
   listenForFaults(name, disturbable, platform);
@@ -78,7 +85,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   await component.ready;
   report.ready = true;
   send();
-  // A member is never paused on purpose: its leader would be missed.
+  // A member is never paused for so long: its leader would be missed.
   if (!definition.isRaftMember) {
     const othersStartMs = definition.wave === "servers" ? clientsStartMs(processesOf(spec)) : 0;
     forgetStart(platform.timers, { othersStartMs, ...definition.per === "host" && { busyShare: hostBusyShare } });

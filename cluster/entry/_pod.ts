@@ -4,7 +4,13 @@ import { joinHostPort } from "../../base/ip.ts";
 import { portNumber } from "../../base/values/mod.ts";
 import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
 import type { RestClient, Transport } from "../../client/types.ts";
-import { collectProcess, createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
+import {
+  collectAtRest,
+  collectProcess,
+  createDenoPlatform,
+  forgetStart,
+  keepWritingCounts,
+} from "../../platform/deno/mod.ts";
 import type { Address, Component, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { refuse, type Settings } from "./_settings.ts";
 
@@ -67,6 +73,8 @@ export async function runInPod(
   }
   await component.ready;
   forgetStart(platform.timers);
+  keepWritingCounts(platform);
+  collectAtRest(platform.timers);
 }
 
 /** Where a path of the container is: the process runtime has its mounts below a directory. */

@@ -1,5 +1,5 @@
 import { poll } from "../../platform/async/mod.ts";
-import { createDenoPlatform, forgetStart, keepWritingCounts } from "../../platform/deno/mod.ts";
+import { collectAtRest, createDenoPlatform, forgetStart, keepWritingCounts } from "../../platform/deno/mod.ts";
 import { EntryFiles } from "../bundle.ts";
 import { superviseRelay } from "../rootless/relay.ts";
 import { engineFlags, largeHeapEngineFlags } from "../model/engine_flags.ts";
@@ -124,6 +124,7 @@ void (await import("../backup/schedule.ts")).runBackupSchedule(readOwnSpec, back
 
 forgetStart(platform.timers, { othersStartMs: clientsStartMs(processesOf(spec)) });
 keepWritingCounts(platform);
+collectAtRest(platform.timers);
 let ending = false;
 onSignals(() => {
   if (ending) return;

@@ -23,7 +23,7 @@ export { keepWritingCounts, type LogLevel } from "../log.ts";
 export { createDisk } from "./disk.ts";
 export { gatherEntropy } from "./entropy.ts";
 export { byteConnection } from "./streams.ts";
-export { forgetStart } from "./process_memory.ts";
+export { collectAtRest, forgetStart } from "./process_memory.ts";
 
 export interface DenoPlatformOptions {
   /** For many small files: see {@linkcode directDisk}. */

@@ -39,3 +39,26 @@ export function forgetStart(timers: Timers, options: ForgetStartOptions = {}): v
     });
   });
 }
+
+const restPeriodMs = 120_000;
+/** A process that uses more of a core than this makes enough garbage to bring collections about. */
+const restShare = 0.1;
+/** Collecting a larger heap would take more than some 30 ms, which a store member's followers might not wait for. */
+const restHeapBytesMax = 64 * 1024 * 1024;
+
+/**
+ * Collects the garbage of a process at rest every two minutes, for as long as it lives. Left to itself, V8 lets such a process
+ * fill its generations for an hour, and its memory looks like a leak of 30 MB an hour. It needs `--expose-gc`.
+ */
+export function collectAtRest(
+  timers: Timers,
+  usage = { cpuMs: ownCpuMs, heapBytes: () => Deno.memoryUsage().heapUsed },
+): void {
+  const collect: unknown = Reflect.get(globalThis, "gc");
+  if (typeof collect !== "function") return;
+  const before = usage.cpuMs();
+  timers.schedule(restPeriodMs, () => {
+    if (usage.cpuMs() - before < restShare * restPeriodMs && usage.heapBytes() < restHeapBytesMax) collect();
+    collectAtRest(timers, usage);
+  });
+}

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { VirtualTime } from "../testing.ts";
-import { forgetStart } from "./process_memory.ts";
+import { collectAtRest, forgetStart } from "./process_memory.ts";
 
 Deno.test("forgetStart() collects once, when the process is idle; an engine that offers no collection goes on as it is", async () => {
   const time = new VirtualTime();
@@ -19,6 +19,24 @@ Deno.test("forgetStart() collects once, when the process is idle; an engine that
     isBusy = false;
     await time.advance(10_000);
     assert.deepEqual(calls, [{ type: "major", flavor: "last-resort" }]);
+  } finally {
+    if (before === undefined) Reflect.deleteProperty(globalThis, "gc");
+    else Reflect.set(globalThis, "gc", before);
+  }
+});
+
+Deno.test("collectAtRest() collects every two minutes, except while the process is busy", async () => {
+  const time = new VirtualTime();
+  const before = Reflect.get(globalThis, "gc");
+  let [collections, cpuMs, stepMs] = [0, 0, 60_000];
+  try {
+    Reflect.set(globalThis, "gc", () => collections++);
+    collectAtRest(time, { cpuMs: () => cpuMs += stepMs, heapBytes: () => 20e6 });
+    await time.advance(600_000);
+    assert.equal(collections, 0);
+    stepMs = 1_000;
+    await time.advance(600_000);
+    assert.equal(collections, 5);
   } finally {
     if (before === undefined) Reflect.deleteProperty(globalThis, "gc");
     else Reflect.set(globalThis, "gc", before);

@@ -42,6 +42,17 @@ function isRunning(pid: number): boolean {
   return /^[RSD]$/.test(procStatField(tryRead(`/proc/${pid}/stat`) ?? "", 3) ?? "");
 }
 
+/** Scratch files do not count, since they hold the store's history. */
+function descriptorsOf(pid: number): number {
+  return [...Deno.readDirSync(`/proc/${pid}/fd`)].filter(({ name }) => {
+    try {
+      return !Deno.readLinkSync(`/proc/${pid}/fd/${name}`).includes("/scratch-");
+    } catch {
+      return false; // It was closed meanwhile.
+    }
+  }).length;
+}
+
 async function writesOf(directory: string, component: string, pid: number): Promise<number> {
   const members = instancesOfKind(
     parseSpec(Deno.readTextFileSync(`${directory}/${layout.spec}`), layout.spec),
@@ -66,7 +77,7 @@ async function sample(directory: string, component: string, pid: number): Promis
     atMs: performance.now(),
     liveBytes: heapBytes + nativeBytes,
     residentBytes: 1024 * Number(/^RssAnon:\s+(\d+)/m.exec(Deno.readTextFileSync(`/proc/${pid}/status`))?.[1]),
-    descriptors: [...Deno.readDirSync(`/proc/${pid}/fd`)].length,
+    descriptors: descriptorsOf(pid),
     cpuMs: [cpuBefore, cpuMsOf(pid)],
     logBytes: Deno.statSync(`${directory}/${layout.logs}/${component}.log`).size,
     writes: await writesOf(directory, component, pid),
