@@ -65,7 +65,9 @@ export async function findImage(image: string, store: ImageStore, host: ImageHos
 }
 
 export function infoOf({ id, names, sizeBytes, config }: StoredImage): ImageInfo {
-  return { id, names, sizeBytes, user: config.user };
+  // Only a pull gives an image a name with a digest. One that was built or loaded here cannot be fetched again.
+  const isOnlyCopy = names.length > 0 && !names.some((name) => name.includes("@"));
+  return { id, names, sizeBytes, user: config.user, ...isOnlyCopy && { pinned: true } };
 }
 
 export function builtInInfo(image: string, host: ImageHost): ImageInfo | null {
