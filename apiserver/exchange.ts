@@ -1,6 +1,6 @@
 import type { RequestContext } from "../platform/mod.ts";
 import type { Span } from "../platform/tracing/mod.ts";
-import type { Verdict } from "./audit/policy.ts";
+import type { AuditDecision } from "./audit/policy.ts";
 import type { User } from "./authn/user.ts";
 import type { RequestInfo } from "./request_info.ts";
 
@@ -44,7 +44,7 @@ export function isReadOnly(method: string): boolean {
 
 /** The audit facts of one request, filled in by the filters that it passes. */
 export interface AuditRecord {
-  readonly verdict: Verdict;
+  readonly verdict: AuditDecision;
   /** Milliseconds since 1970. */
   readonly receivedAt: number;
   readonly exchange: Exchange;

@@ -1,8 +1,9 @@
 import { readConfiguration } from "../cluster/config/read.ts";
+import { type ConfigurationRecord, decodeRecord, emptyRecord, encodeRecord } from "../cluster/config/record.ts";
 import { alignNodes, resolve, type Resolved } from "../cluster/config/resolve.ts";
 import { schemaOf } from "../cluster/config/schema.ts";
 import { type ClusterExtras, type Configuration, noExtras } from "../cluster/config/types.ts";
-import { type ConfigurationRecord, shownValues, viewOf } from "../cluster/config/view.ts";
+import { shownValues, viewOf } from "../cluster/config/view.ts";
 import type { Flags, Sources } from "../cluster/flag_types.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../cluster/home.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -23,7 +24,7 @@ export async function configured(
   for (const line of configuration?.notes ?? []) note(`${shown(file)}, ${line}`);
   const resolved = resolve(fields, given, sources, configuration && { file: shown(file), configuration });
   const { nodes, ports, images, manifests } = configuration ?? noExtras;
-  return { ...resolved, furnishing: { nodes: alignNodes(nodes, countsOf(resolved)), ports, images, manifests } };
+  return { ...resolved, extras: { nodes: alignNodes(nodes, countsOf(resolved)), ports, images, manifests } };
 }
 
 function shown(file: string | undefined): string {
@@ -41,7 +42,7 @@ async function readFile(file: string, fields: Flags): Promise<Configuration> {
 
 /** Keeps what a new cluster was made of, for {@linkcode view}. */
 export async function keepRecord(name: string, record: ConfigurationRecord): Promise<void> {
-  await writeTextAtomic(`${dataDirectory(name)}/${layout.configuration}`, JSON.stringify(record, null, 2) + "\n");
+  await writeTextAtomic(`${dataDirectory(name)}/${layout.configuration}`, encodeRecord(record));
 }
 
 /** `cluster config schema` */
@@ -58,19 +59,18 @@ export async function view(
   const spec = "name" in source ? await requireSpec(source.name) : null;
   const record = "record" in source ? source.record : await readRecord(source.name);
   const values = shownValues(fields, record, spec === null ? {} : factsOf(spec));
-  const { nodes } = record.furnishing;
-  const furnishing: ClusterExtras = { ...record.furnishing, nodes: alignNodes(nodes, spec ?? countsOf(record)) };
-  print(output === "json" ? JSON.stringify({ ...values, ...beside(furnishing) }, null, 2) : viewOf(values, furnishing));
+  const { nodes } = record.extras;
+  const extras: ClusterExtras = { ...record.extras, nodes: alignNodes(nodes, spec ?? countsOf(record)) };
+  print(output === "json" ? JSON.stringify({ ...values, ...beside(extras) }, null, 2) : viewOf(values, extras));
 }
 
-function beside(furnishing: ClusterExtras): Partial<ClusterExtras> {
-  return Object.fromEntries(Object.entries(furnishing).filter(([, list]) => list.length > 0));
+function beside(extras: ClusterExtras): Partial<ClusterExtras> {
+  return Object.fromEntries(Object.entries(extras).filter(([, list]) => list.length > 0));
 }
 
-/** Clusters that a program or a snapshot made have none. */
 async function readRecord(name: string): Promise<ConfigurationRecord> {
   const text = await readTextIfPresent(`${dataDirectory(name)}/${layout.configuration}`);
-  return text === null ? { values: {}, origins: {}, furnishing: noExtras } : JSON.parse(text);
+  return text === null ? emptyRecord : decodeRecord(text);
 }
 
 /** What can differ from what was asked for: it was left open, or something has changed it since. */

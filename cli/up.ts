@@ -24,14 +24,14 @@ export interface UpOptions extends UpRequest {
   readonly defersStandbys?: boolean;
   readonly seed?: (spec: ClusterSpec) => Promise<void>;
   /** What a configuration says beside flags. */
-  readonly furnishing?: ClusterExtras;
+  readonly extras?: ClusterExtras;
 }
 
 /** `cluster up`: one line a component, then the table of what runs. */
 export async function up(options: UpOptions): Promise<void> {
   const startedAt = performance.now();
   const platform = toolPlatform();
-  const { nodes, ports, images, manifests } = options.furnishing ?? noExtras;
+  const { nodes, ports, images, manifests } = options.extras ?? noExtras;
   // What is wrong with files is told before anything is made.
   const objects = await readManifests(manifests);
   if (await readSpec(checkName(options.name)) === null) await fetchImages(images);

@@ -4,7 +4,7 @@ import { daemonSets as info } from "../api/resources.ts";
 import { keyOf } from "../client/mod.ts";
 import { revisionsViewOf } from "./controller_revision.ts";
 import { failedAgain, type FailedPod, isForgotten } from "./core/daemon_nodes.ts";
-import { placementOf, type Verdict, verdictOn } from "./core/daemon_pods.ts";
+import { type NodeEligibility, placementOf, verdictOn } from "./core/daemon_pods.ts";
 import { reconcileDaemonSet } from "./core/daemon_set.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
@@ -58,7 +58,7 @@ export function daemonSetController(informers: Informers): Controller {
 
 /** Heartbeats change nodes all the time; only what decides about daemons wakes a DaemonSet, and only one it matters to. */
 function followNodes({ daemonSets, nodes }: Informers, enqueue: Enqueue): void {
-  function enqueueWhere(changed: (verdictOf: (node: Readonly<Node>) => Verdict) => boolean): void {
+  function enqueueWhere(changed: (verdictOf: (node: Readonly<Node>) => NodeEligibility) => boolean): void {
     for (const daemonSet of daemonSets.list()) {
       const placement = placementOf(daemonSet);
       if (changed((node) => verdictOn(node, placement))) enqueue(keyOf(daemonSet), limits.gatherMs);

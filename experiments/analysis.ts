@@ -1,5 +1,10 @@
 import { build, type Histogram } from "hdr-histogram-js";
-import { checkLinearizable, defaultStepsMax, type RegisterOperation, type Verdict } from "./linearizability/check.ts";
+import {
+  checkLinearizable,
+  defaultStepsMax,
+  type LinearizabilityResult,
+  type RegisterOperation,
+} from "./linearizability/check.ts";
 import { drawHistory, reduceHistory } from "./linearizability/reduce.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
@@ -79,7 +84,7 @@ export interface Report {
   readonly lostAcknowledgedWrites: number;
   readonly watches: WatchVerdict & { readonly watchers: number };
   readonly linearizable: {
-    readonly verdict: Verdict["verdict"];
+    readonly verdict: LinearizabilityResult["verdict"];
     readonly operations: number;
     readonly checkMs: number;
     /** The shortest failing part, drawn; null when green. */

@@ -30,7 +30,7 @@ import {
 } from "./core/names.ts";
 import { isKept } from "./core/ownership.ts";
 import { manifestOf, originOf } from "./core/render.ts";
-import { memberStatus, type Outcome, workStatus } from "./core/work_status.ts";
+import { type ApplyResult, memberStatus, workStatus } from "./core/work_status.ts";
 import { type Hub, isWorkOf } from "./hub.ts";
 import { Inventory } from "./inventory.ts";
 import { driftRepairMs, informerLagMs, maxRetryMs, memberWorkers } from "./limits.ts";
@@ -110,7 +110,7 @@ class Executor {
     const version = `${work.metadata?.uid}/${work.metadata?.generation}`;
     if (this.#memories.get(name)?.version !== version) this.#memories.set(name, { version });
     const memory = this.#memories.getOrInsert(name, { version });
-    let outcome: Outcome | undefined;
+    let outcome: ApplyResult | undefined;
     try {
       outcome = await this.#converge(work, memory);
     } catch (error) {
@@ -124,7 +124,7 @@ class Executor {
   }
 
   /** Applies the manifest unless the member has it. Undefined if there is nothing to report yet. */
-  async #converge(work: Readonly<Work>, memory: Memory): Promise<Outcome | undefined> {
+  async #converge(work: Readonly<Work>, memory: Memory): Promise<ApplyResult | undefined> {
     const { name = "" } = work.metadata ?? {};
     const { clock } = this.#hub.deps;
     if (work.spec.suspendDispatching === true) {
@@ -171,7 +171,7 @@ class Executor {
     return { object: stored, kind };
   }
 
-  async #report(work: Readonly<Work>, memory: Memory, outcome: Outcome): Promise<void> {
+  async #report(work: Readonly<Work>, memory: Memory, outcome: ApplyResult): Promise<void> {
     const before = memory.status ?? work.status;
     const status = workStatus(work, before, outcome, this.#hub.deps.clock.now());
     if (equalJson(status, before) || this.#scope.signal.aborted) return;

@@ -23,7 +23,7 @@ export interface HandlerTarget {
   readonly podIP: string;
 }
 
-export interface Outcome {
+export interface HandlerResult {
   readonly ok: boolean;
   /** For the event of a probe that failed; never that of a hook, which may hold secrets. */
   readonly output: string;
@@ -35,7 +35,7 @@ export async function runProbe(
   target: HandlerTarget,
   timeoutMs: number,
   deps: HandlerDeps,
-): Promise<Outcome> {
+): Promise<HandlerResult> {
   return await withTimeout({ timeoutMs }, deps.timers, async (signal) => {
     if (probe.httpGet !== undefined) {
       const response = await sendGet(probe.httpGet, target, "kube-probe", deps.callHttps, signal);
@@ -71,7 +71,7 @@ export async function runHook(
   target: HandlerTarget,
   until: { readonly timeoutMs: number } | { readonly signal: AbortSignal },
   deps: HandlerDeps,
-): Promise<Outcome> {
+): Promise<HandlerResult> {
   return await withTimeout(until, deps.timers, async (signal) => {
     if (hook.sleep !== undefined) await deps.timers.sleep(hook.sleep.seconds * 1000, signal);
     else if (hook.httpGet !== undefined) {
@@ -85,15 +85,18 @@ export async function runHook(
 async function withTimeout(
   until: { readonly timeoutMs: number } | { readonly signal: AbortSignal },
   timers: Timers,
-  work: (signal: AbortSignal) => Promise<Outcome>,
-): Promise<Outcome> {
+  work: (signal: AbortSignal) => Promise<HandlerResult>,
+): Promise<HandlerResult> {
   if ("signal" in until) return await settled(work, until.signal);
   const { timeoutMs } = until;
   using deadline = abortAfter(timers, timeoutMs, () => new Error(`it took more than ${timeoutMs / 1000} s`));
   return await settled(work, deadline.signal);
 }
 
-async function settled(work: (signal: AbortSignal) => Promise<Outcome>, signal: AbortSignal): Promise<Outcome> {
+async function settled(
+  work: (signal: AbortSignal) => Promise<HandlerResult>,
+  signal: AbortSignal,
+): Promise<HandlerResult> {
   try {
     return await work(signal);
   } catch (error) {
@@ -106,7 +109,7 @@ async function exec(
   target: HandlerTarget,
   signal: AbortSignal,
   runtime: ContainerRuntime,
-): Promise<Outcome> {
+): Promise<HandlerResult> {
   const session = await runtime.exec(target.containerId, { command, stdin: false, tty: false });
   const kill = () => session.kill();
   signal.addEventListener("abort", kill, { once: true });

@@ -6,7 +6,7 @@ import type { Platform, Timer } from "../platform/mod.ts";
 import { createProbe, isWorthAnEvent, mayRun, type ProbeKind, type ProbeState, recordProbe } from "./core/probes.ts";
 import { simulatedReadyAfterMs, unlessInvalid } from "./core/simulation.ts";
 import type { ObservedContainer, ProbeResults } from "./core/types.ts";
-import { type HandlerDeps, type HandlerTarget, type Outcome, runProbe } from "./handlers.ts";
+import { type HandlerDeps, type HandlerResult, type HandlerTarget, runProbe } from "./handlers.ts";
 import type { ClockSteps } from "../platform/clock_steps.ts";
 
 export interface ProberDeps extends Pick<Platform, "clock" | "timers" | "log"> {
@@ -149,7 +149,7 @@ export class Prober {
     if (changed) this.#onChange();
   }
 
-  async #execute(probed: Probed, probe: ProbeState): Promise<Outcome> {
+  async #execute(probed: Probed, probe: ProbeState): Promise<HandlerResult> {
     const { handlers } = this.#deps;
     if (handlers === null) return { ok: true, output: "" };
     const target: HandlerTarget = { containerId: probed.container.id, spec: probed.spec, podIP: this.#podIP };

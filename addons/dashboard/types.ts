@@ -41,7 +41,7 @@ export interface Trial {
   readonly requests: readonly (readonly [atMs: number, tookMs: number, isAnswered: boolean])[];
   readonly marks: readonly TrialMark[];
   /** Null while it runs. */
-  readonly outcome: Verdict | { readonly error: string } | null;
+  readonly outcome: ChaosResult | { readonly error: string } | null;
 }
 
 export interface TrialMark {
@@ -51,7 +51,7 @@ export interface TrialMark {
   readonly who: string;
 }
 
-export interface Verdict {
+export interface ChaosResult {
   readonly conclusion: "green" | "red" | "undecided";
   readonly gapMs: number | null;
   readonly acknowledged: number;

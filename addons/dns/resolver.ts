@@ -1,6 +1,6 @@
 import type { Platform } from "../../platform/mod.ts";
 import { AnswerCache } from "./core/cache.ts";
-import { answerCluster, answerReverse, type Outcome } from "./core/cluster.ts";
+import { answerCluster, answerReverse, type LookupResult } from "./core/cluster.ts";
 import { answerHosts, type HostsTable } from "./core/hosts.ts";
 import { internet, type Message, type Question, rcodes, recordTypes, type ResourceRecord } from "./core/message.ts";
 import { closestZone, type Name, nameKey, nameText, withinZone } from "./core/names.ts";
@@ -121,7 +121,7 @@ export class Resolver {
     question: Question,
     { zone, isClusterSet }: { zone: Name; isClusterSet: boolean },
     cluster: ClusterSettings,
-  ): Outcome {
+  ): LookupResult {
     const { view, ownAddress } = this.#deps;
     const exposed = cluster.namespaces.length === 0 ? view : {
       ...view,

@@ -29,7 +29,7 @@ import {
   callWebhook,
   denial,
   replaceWith,
-  type Verdict,
+  type WebhookResponse,
 } from "./webhooks/call.ts";
 import { equivalentsOf, shownAs, takeBack } from "./webhooks/equivalents.ts";
 import type { Admission, AdmissionNeeds, AdmissionPluginDefinition } from "./plugin.ts";
@@ -135,7 +135,7 @@ async function ask(
   hook: MutatingWebhook,
   it: Admission,
   context: WriteContext,
-): Promise<Verdict | null> {
+): Promise<WebhookResponse | null> {
   const begun = needs.clock.monotonic();
   let outcome = "admitted";
   try {
@@ -183,7 +183,7 @@ async function mutate(
   } while (!rounds.isSecond && rounds.again());
 }
 
-function applyVerdict(hook: MutatingWebhook, { patch }: Verdict, strategy: Strategy, it: Admission): boolean {
+function applyVerdict(hook: MutatingWebhook, { patch }: WebhookResponse, strategy: Strategy, it: Admission): boolean {
   const { object } = it;
   if (object === null) return false;
   const before = clone(object);

@@ -18,7 +18,7 @@ import { trackChange } from "../registry/managed_fields.ts";
 import { modify } from "../registry/write.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceCache, Subscriber } from "../watchcache/resource_cache.ts";
-import { checkAvailability, type Verdict } from "./availability.ts";
+import { type AvailableCondition, checkAvailability } from "./availability.ts";
 import { fetchDocuments } from "./documents.ts";
 import { apiServiceName, isAsWanted, localApiService, type LocalVersion, managedLabel } from "./local.ts";
 import { type RemoteDocuments, remoteSpec, unknownDocuments } from "./remote.ts";
@@ -160,7 +160,7 @@ export class ApiServices implements Subscriber {
     }
   }
 
-  async #report(service: APIService, verdict: Verdict): Promise<void> {
+  async #report(service: APIService, verdict: AvailableCondition): Promise<void> {
     if (saysSo(service, verdict)) return;
     const { metadata } = service;
     const strategy = this.#registry.strategy(apiServices);
@@ -242,12 +242,12 @@ export class ApiServices implements Subscriber {
 
 const context = { user: loopbackUser, dryRun: false, warnings: [] };
 
-function saysSo({ status }: APIService, { status: wanted, reason, message }: Verdict): boolean {
+function saysSo({ status }: APIService, { status: wanted, reason, message }: AvailableCondition): boolean {
   const known = status?.conditions?.find((it) => it.type === "Available");
   return known?.status === wanted && known.reason === reason && known.message === message;
 }
 
-function withVerdict(service: APIService, verdict: Verdict, now: number): APIService {
+function withVerdict(service: APIService, verdict: AvailableCondition, now: number): APIService {
   const conditions = service.status?.conditions ?? [];
   const before = conditions.find((it) => it.type === "Available");
   const condition = { type: "Available", lastTransitionTime: transitionTime(before, verdict.status, now), ...verdict };

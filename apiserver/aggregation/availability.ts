@@ -8,7 +8,7 @@ import { parseCached } from "../watchcache/cached.ts";
 import { callRemote, identityLines } from "./call.ts";
 import type { RemoteSpec } from "./remote.ts";
 
-export type Verdict = Required<Pick<APIServiceCondition, "status" | "reason" | "message">>;
+export type AvailableCondition = Required<Pick<APIServiceCondition, "status" | "reason" | "message">>;
 
 /**
  * Whether a remote APIService can be used, in upstream's words: its Service and endpoints are there and its discovery
@@ -18,7 +18,7 @@ export async function checkAvailability(
   registry: RemoteCaller,
   spec: RemoteSpec,
   stopping: AbortSignal,
-): Promise<Verdict> {
+): Promise<AvailableCondition> {
   const missing = checkService(registry, spec);
   if (missing !== null) return { status: "False", ...missing };
   const message = await checkDiscovery(registry, spec, stopping);
@@ -27,7 +27,7 @@ export async function checkAvailability(
     : { status: "False", reason: "FailedDiscoveryCheck", message };
 }
 
-function checkService(registry: RemoteCaller, spec: RemoteSpec): Pick<Verdict, "reason" | "message"> | null {
+function checkService(registry: RemoteCaller, spec: RemoteSpec): Pick<AvailableCondition, "reason" | "message"> | null {
   const { name = "", namespace = "", port: wanted = 443 } = spec.service;
   const where = `service/${name} in ${JSON.stringify(namespace)}`;
   const cached = registry.strategy(services).cache.get(namespace, name);

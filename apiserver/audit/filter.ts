@@ -7,7 +7,7 @@ import { type AuditRecord, type Exchange, type Filter, isLongRunning } from "../
 import type { Json } from "../../api/json_value.ts";
 import type { AuditLog } from "./log.ts";
 import { type AuditPolicy, judge, type Stage } from "./policy.ts";
-import { eventOf, failureStatus, objectOf, type Outcome } from "./record.ts";
+import { type AuditedResponse, eventOf, failureStatus, objectOf } from "./record.ts";
 
 export interface AuditDeps {
   readonly policy: AuditPolicy;
@@ -35,7 +35,7 @@ export function audit({ policy, log, clock }: AuditDeps): Filter {
       ...(body.length === 0 ? {} : { body }),
     };
     exchange.audit = audited;
-    const write = (stage: Stage, outcome: Outcome | null) => {
+    const write = (stage: Stage, outcome: AuditedResponse | null) => {
       if (!verdict.omitStages.has(stage)) log.write(eventOf(audited, stage, clock.now(), outcome));
     };
     write("RequestReceived", null);
@@ -60,7 +60,7 @@ async function answered(
   exchange: Exchange,
   { verdict }: AuditRecord,
   response: Response,
-  write: (stage: Stage, outcome: Outcome | null) => void,
+  write: (stage: Stage, outcome: AuditedResponse | null) => void,
 ): Promise<Response> {
   const { info } = exchange;
   const status = { metadata: {}, code: response.status };

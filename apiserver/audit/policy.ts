@@ -31,7 +31,7 @@ export interface AuditPolicy {
 }
 
 /** The audit policy's decision on how much of one request is logged. */
-export interface Verdict {
+export interface AuditDecision {
   readonly level: Exclude<Level, "None">;
   readonly omitStages: ReadonlySet<Stage>;
   readonly omitManagedFields: boolean;
@@ -120,7 +120,7 @@ function parseRule(rule: unknown, path: string, omitStages: readonly Stage[], om
 }
 
 /** Null: nothing is written. @param user null when nobody was proven */
-export function judge({ rules }: AuditPolicy, user: User | null, it: Attributes): Verdict | null {
+export function judge({ rules }: AuditPolicy, user: User | null, it: Attributes): AuditDecision | null {
   const rule = rules.find((each) => fits(each, user, it));
   if (rule === undefined || rule.level === "None") return null;
   return { level: rule.level, omitStages: rule.omitStages, omitManagedFields: rule.omitManagedFields };

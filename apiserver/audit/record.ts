@@ -8,15 +8,15 @@ import { userInfo } from "../authn/user.ts";
 import { dig, isRecord, type Json, text } from "../../api/json_value.ts";
 import type { AuditRecord, Exchange } from "../exchange.ts";
 import { decodeProtobuf } from "../protobuf/decode.ts";
-import type { Stage, Verdict } from "./policy.ts";
+import type { AuditDecision, Stage } from "./policy.ts";
 
-export interface Outcome {
+export interface AuditedResponse {
   readonly status: Json;
   readonly responseObject?: unknown;
 }
 
 /** An audit.k8s.io/v1 Event. @param now milliseconds since 1970 */
-export function eventOf(audited: AuditRecord, stage: Stage, now: number, outcome: Outcome | null): Json {
+export function eventOf(audited: AuditRecord, stage: Stage, now: number, outcome: AuditedResponse | null): Json {
   const { verdict, exchange, user, impersonated, annotations } = audited;
   const { request, url, info } = exchange;
   const agent = request.headers.get("user-agent") ?? "";
@@ -91,7 +91,7 @@ export function objectOf(bytes: Uint8Array, contentType: string, { type, kind }:
   }
 }
 
-function trimmed(object: unknown, { omitManagedFields }: Verdict): unknown {
+function trimmed(object: unknown, { omitManagedFields }: AuditDecision): unknown {
   if (!omitManagedFields || !isRecord(object)) return object;
   const list = object["items"];
   const all = Array.isArray(list) ? { items: list.map(withoutManagedFields) } : {};

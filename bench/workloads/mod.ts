@@ -14,7 +14,7 @@ import { describeMachine } from "../machine.ts";
 import { comparisonPage, comparisonText, readRuns } from "./comparison.ts";
 import { Maker } from "./maker.ts";
 import { readPerfConfig } from "./perf_config.ts";
-import { type Outcome, Run } from "./run.ts";
+import { Run, type WorkloadMeasurement } from "./run.ts";
 import { suiteOf } from "./suite.ts";
 import type { Workload } from "./workload.ts";
 
@@ -113,7 +113,7 @@ export async function benchWorkloads(options: WorkloadOptions) {
 async function onOwnCluster(
   workload: Workload,
   { controlPlanes, failover, concurrency, log }: WorkloadOptions,
-): Promise<Outcome> {
+): Promise<WorkloadMeasurement> {
   await using cluster = await startLiveCluster({ controlPlanes, hollowNodes: 0, log });
   const { direct: client, platform } = cluster;
   const halfway = failover ? () => killLeadingScheduler(cluster) : undefined;
@@ -121,7 +121,10 @@ async function onOwnCluster(
 }
 
 /** One apiserver and one scheduler, with as many members of etcd as we have control planes. */
-async function onKubernetes(workload: Workload, { controlPlanes, concurrency }: WorkloadOptions): Promise<Outcome> {
+async function onKubernetes(
+  workload: Workload,
+  { controlPlanes, concurrency }: WorkloadOptions,
+): Promise<WorkloadMeasurement> {
   await using upstream = await startUpstream({
     members: controlPlanes,
     apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"],
@@ -140,7 +143,7 @@ async function onAnyCluster(
   workload: Workload,
   kubeconfig: string,
   { concurrency, log }: WorkloadOptions,
-): Promise<Outcome> {
+): Promise<WorkloadMeasurement> {
   const platform = toolPlatform();
   const unusable = (cause: Error): never => {
     throw cause instanceof CliError

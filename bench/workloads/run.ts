@@ -21,7 +21,7 @@ export interface Subject {
   readonly halfway?: (() => Promise<void>) | undefined;
 }
 
-export interface Outcome {
+export interface WorkloadMeasurement {
   readonly measured: number;
   readonly elapsedMs: number;
   readonly createToBound: Latency;
@@ -55,7 +55,7 @@ export class Run {
     this.#subject = subject;
   }
 
-  async perform({ operations }: Workload): Promise<Outcome> {
+  async perform({ operations }: Workload): Promise<WorkloadMeasurement> {
     const { client, maker, platform } = this.#subject;
     const informer = createInformer<Pod>(client, pods, {
       labelSelector: maker.selector,

@@ -1,4 +1,4 @@
-import type { Trial, TrialMark, Verdict } from "../../addons/dashboard/mod.ts";
+import type { ChaosResult, Trial, TrialMark } from "../../addons/dashboard/mod.ts";
 import { analyse } from "../../experiments/analysis.ts";
 import { apiSubject } from "../../experiments/api_subject.ts";
 import { runExperiment } from "../../experiments/experiment.ts";
@@ -47,7 +47,7 @@ export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Plat
     },
   };
 
-  async function run(): Promise<Verdict> {
+  async function run(): Promise<ChaosResult> {
     const recording = await runExperiment(observed, {
       scenario,
       rate,

@@ -2,7 +2,7 @@
 import { readManifests } from "../../cluster/config/bootstrap.ts";
 import { controlPlaneRole } from "../../cluster/config/node_fields.ts";
 import { alignNodes, byDefault } from "../../cluster/config/resolve.ts";
-import type { ConfigurationRecord } from "../../cluster/config/view.ts";
+import type { ConfigurationRecord } from "../../cluster/config/record.ts";
 import { CliError, failedError } from "../../cluster/errors.ts";
 import { checkKindName, findKindCluster, nodeNamesOf, ownNameOf } from "../../cluster/kind/names.ts";
 import { contextName } from "../../cluster/kubeconfig/kubeconfig_file.ts";
@@ -49,7 +49,7 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
   if (flags.image) note(`The node image ${flags.image} is not used: Kubernetes is ${ownVersions.kubernetes}`);
   // Each value was made by the reader of its flag.
   const given = record.values as UpFlags;
-  const { nodes, ports, images, manifests } = record.furnishing;
+  const { nodes, ports, images, manifests } = record.extras;
   const objects = await readManifests(manifests);
   await fetchImages(images);
   const schedulerProfiles = given.schedulerConfig === undefined
@@ -80,7 +80,7 @@ async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRec
   const { given, sources } = defaultsOf(configurable);
   // SAUROPOD_NAME is meant for the other verbs.
   const others = new Map([...sources].filter(([name]) => name !== "name"));
-  const { values, origins, furnishing } = await configured(configurable, given, others, flags.config || undefined);
+  const { values, origins, extras } = await configured(configurable, given, others, flags.config || undefined);
   const isOpen = (name: string) => origins[name] === byDefault;
   const kindName = checkKindName(flags.name ?? (isOpen("name") ? "kind" : String(values.name)));
   // No fallback to the process runtime: a suite's images would not run there.
@@ -99,6 +99,6 @@ async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRec
   const open = Object.entries(defaults).filter(([name]) => isOpen(name));
   const all: Record<string, unknown> = { ...values, ...Object.fromEntries(open), runtime, name: ownNameOf(kindName) };
   const single = [{ isHollow: false, labels: { [controlPlaneRole]: "" }, taints: [] }];
-  const nodes = alignNodes(furnishing.nodes.length > 0 ? furnishing.nodes : single, all as UpFlags);
-  return { kindName, record: { values: all, origins, furnishing: { ...furnishing, nodes } } };
+  const nodes = alignNodes(extras.nodes.length > 0 ? extras.nodes : single, all as UpFlags);
+  return { kindName, record: { values: all, origins, extras: { ...extras, nodes } } };
 }

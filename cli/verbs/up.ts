@@ -27,7 +27,7 @@ export const up = verb({
       retain: given.retain,
       // The JSON lists every component, and scripts expect them to be ready.
       defersStandbys: given.output === "text",
-      furnishing: record.furnishing,
+      extras: record.extras,
       seed: () => keepRecord(given.name, record),
     });
   },

@@ -9,7 +9,7 @@ import type { Taint } from "./types.ts";
 
 export const ownFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
 
-/** Our own format: every flag of `up` by its name, and what is furnished beside. */
+/** Our own format: every flag of `up` by its name, and the nodes, ports, images and manifests. */
 export function readOwn(draft: Draft, tree: Tree, fields: Flags): void {
   const flags = Object.keys(fields).map((name): [string, Handler] => [name, (each) => draft.say(name, each)]);
   draft.fields(tree, {

@@ -9,7 +9,7 @@ const port: Schema = { type: "integer", minimum: 1, maximum: 65_535 };
 const labels: Schema = { type: "object", additionalProperties: { type: ["string", "boolean", "number"] } };
 
 /** What stands beside the flags' fields. */
-const furnishing: Readonly<Record<string, Schema>> = {
+const extras: Readonly<Record<string, Schema>> = {
   nodes: {
     description: "each node, or several that are alike, in the place of workers and hollowNodes",
     type: "array",
@@ -69,7 +69,7 @@ export function schemaOf(fields: Flags): Schema {
       apiVersion: { const: ownFormat.apiVersion },
       kind: { const: ownFormat.kind },
       ...Object.fromEntries(flags),
-      ...furnishing,
+      ...extras,
     }, ["apiVersion", "kind"]),
   };
 }

@@ -5,11 +5,6 @@ import { ownFormat } from "./own_format.ts";
 import { byDefault, type Resolved } from "./resolve.ts";
 import { type ClusterExtras, type NodeSettings, noExtras } from "./types.ts";
 
-/** What a cluster was made of, kept in its directory for `config view`. */
-export interface ConfigurationRecord extends Resolved {
-  readonly furnishing: ClusterExtras;
-}
-
 /** A value in force, as the configuration writes it. */
 export interface ShownValue {
   readonly value: unknown;
@@ -38,9 +33,9 @@ export function shownValues(
 }
 
 /** A configuration of our own format whose comments say where each value comes from. */
-export function viewOf(shown: Readonly<Record<string, ShownValue>>, furnishing: ClusterExtras = noExtras): string {
+export function viewOf(shown: Readonly<Record<string, ShownValue>>, extras: ClusterExtras = noExtras): string {
   // The list of nodes says how many there are.
-  const isCounted = (name: string) => furnishing.nodes.length > 0 && ["workers", "hollowNodes"].includes(name);
+  const isCounted = (name: string) => extras.nodes.length > 0 && ["workers", "hollowNodes"].includes(name);
   const lines = Object.entries(shown).filter(([name]) => !isCounted(name)).map(([name, { value, from }]) => {
     const text = stringify({ [name]: value }, { collectionStyle: "flow", lineWidth: 0 }).trim().replace(
       /^\{ (.*) \}$/s,
@@ -49,7 +44,7 @@ export function viewOf(shown: Readonly<Record<string, ShownValue>>, furnishing: 
     return [text, from] as const;
   });
   const width = Math.max(...lines.map(([text]) => text.length));
-  const beside = extrasOf(furnishing);
+  const beside = extrasOf(extras);
   return [
     `apiVersion: ${ownFormat.apiVersion}`,
     `kind: ${ownFormat.kind}`,

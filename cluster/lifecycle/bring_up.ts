@@ -308,13 +308,13 @@ export async function removeLocked(name: string, platform: Platform): Promise<re
   const spec = await readSpec(name).catch(() => null);
   // A copy shares its place in the cluster, and its context, with the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
-  const farewell = (spec?.joined ?? spec?.roster) === undefined
+  const notDeregistered = (spec?.joined ?? spec?.roster) === undefined
     ? null
     : await (await import("../machines/removal.ts")).deregisterMachine(liveControl(name, platform));
   await stopProcesses(name, platform);
   const problems = await removeKubeconfig(name);
   await removeData(name, platform);
-  return farewell === null ? problems : [farewell, ...problems];
+  return notDeregistered === null ? problems : [notDeregistered, ...problems];
 }
 
 /** Says what containers lack on this machine. */

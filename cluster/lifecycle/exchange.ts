@@ -8,7 +8,7 @@
  */
 import { errorMessage } from "../../base/errors.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { noExtras } from "../config/types.ts";
+import { emptyRecord, encodeRecord } from "../config/record.ts";
 import { removeTree } from "../directory.ts";
 import { failedError } from "../errors.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../home.ts";
@@ -70,7 +70,7 @@ export async function commitStaging(name: string, platform: Platform): Promise<v
 async function completeEntries(directory: string): Promise<void> {
   for (const each of directories) await Deno.mkdir(`${directory}/${each}`, { recursive: true, mode: 0o700 });
   const record = `${directory}/${layout.configuration}`;
-  if (!exists(record)) await writeTextAtomic(record, JSON.stringify({ values: {}, origins: {}, furnishing: noExtras }));
+  if (!exists(record)) await writeTextAtomic(record, encodeRecord(emptyRecord));
 }
 
 /** Puts back what {@linkcode commitStaging} has replaced. No process of the cluster runs. */

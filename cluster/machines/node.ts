@@ -44,7 +44,7 @@ export async function makeNode(
     }
     await requireFreeName(client, name);
     const { metadata } = await client.get<NodeObject>(nodes, name);
-    // One that has said farewell is about to go.
+    // A machine that has announced its departure is about to be removed.
     if (metadata?.annotations?.[leavingAnnotation] === undefined) {
       await client.patch(nodes, { name }, "merge", { metadata: { annotations: { [machineAnnotation]: address } } });
       return;

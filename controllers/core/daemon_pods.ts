@@ -10,7 +10,7 @@ const generationLabel = "pod-template-generation";
 const generationAnnotation = "deprecated.daemonset.template.generation";
 
 /** `run`: a node is to have a pod. `stay`: it gets none, but keeps the one it has. `leave`: it must not have one. */
-export type Verdict = "run" | "stay" | "leave";
+export type NodeEligibility = "run" | "stay" | "leave";
 
 /** The template's constraints on nodes, compiled once for all of them. */
 export interface Placement {
@@ -28,7 +28,7 @@ export function placementOf(daemonSet: Readonly<DaemonSet>): Placement {
   };
 }
 
-export function verdictOn(node: Readonly<Node>, { nodeName, affinity, tolerations }: Placement): Verdict {
+export function verdictOn(node: Readonly<Node>, { nodeName, affinity, tolerations }: Placement): NodeEligibility {
   if (nodeName !== "" && nodeName !== node.metadata?.name) return "leave";
   if (!matchesRequired(affinity, node)) return "leave";
   const taints = node.spec?.taints;

@@ -1,13 +1,13 @@
 import type { DaemonSet, Pod } from "../../api/gen/types.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
 import { isPodAvailable } from "../../api/pods.ts";
-import { isUpdated, type TemplateMark, type Verdict } from "./daemon_pods.ts";
+import { isUpdated, type NodeEligibility, type TemplateMark } from "./daemon_pods.ts";
 
 /** The state of a DaemonSet's pods and nodes, as its steps see it. */
 export interface DaemonState extends TemplateMark {
   readonly daemonSet: Readonly<DaemonSet>;
   /** Every node that there is, by name. */
-  readonly verdicts: ReadonlyMap<string, Verdict>;
+  readonly verdicts: ReadonlyMap<string, NodeEligibility>;
   /**
    * The DaemonSet's pods by the node that they are on or meant for, with the one that counts first. No entry is empty.
    */

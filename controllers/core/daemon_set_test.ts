@@ -3,7 +3,7 @@ import type { Pod, PodSpec, Taint, Toleration } from "../../api/gen/types.ts";
 import { isPodActive } from "../../api/pods.ts";
 import { formatTime } from "../../api/time.ts";
 import { prng } from "../../base/prng.ts";
-import { daemonPod, placementOf, type Verdict, verdictOn } from "./daemon_pods.ts";
+import { daemonPod, type NodeEligibility, placementOf, verdictOn } from "./daemon_pods.ts";
 import { daemonSet, DaemonWorld, node } from "./daemon_testing.ts";
 import { reconcileDaemonSet } from "./daemon_set.ts";
 
@@ -25,7 +25,7 @@ Deno.test("verdictOn() follows selector, affinity, node name and taints as upstr
       },
     },
   });
-  const cases: [string, Partial<PodSpec>, ReturnType<typeof node>, Verdict][] = [
+  const cases: [string, Partial<PodSpec>, ReturnType<typeof node>, NodeEligibility][] = [
     ["plain", {}, node("n"), "run"],
     ["selector holds", { nodeSelector: { disk: "ssd" } }, node("n", { labels: { disk: "ssd" } }), "run"],
     ["selector fails", { nodeSelector: { disk: "ssd" } }, node("n"), "leave"],
@@ -39,13 +39,15 @@ Deno.test("verdictOn() follows selector, affinity, node name and taints as upstr
     ["tolerated", { tolerations: [{ operator: "Exists" }] }, node("n", { taints: [taint("x", "NoExecute")] }), "run"],
     ...["disk-pressure", "memory-pressure", "pid-pressure", "unschedulable"].map((
       name,
-    ): [string, Partial<PodSpec>, ReturnType<typeof node>, Verdict] => [
+    ): [string, Partial<PodSpec>, ReturnType<typeof node>, NodeEligibility] => [
       name,
       {},
       node("n", { taints: [taint(`node.kubernetes.io/${name}`, "NoSchedule")] }),
       "run",
     ]),
-    ...["not-ready", "unreachable"].map((name): [string, Partial<PodSpec>, ReturnType<typeof node>, Verdict] => [
+    ...["not-ready", "unreachable"].map((
+      name,
+    ): [string, Partial<PodSpec>, ReturnType<typeof node>, NodeEligibility] => [
       name,
       {},
       node("n", { taints: [taint(`node.kubernetes.io/${name}`, "NoExecute")] }),

@@ -19,7 +19,7 @@ export interface CheckOptions {
   readonly initial?: (key: string) => readonly RegisterValue[];
 }
 
-export type Verdict =
+export type LinearizabilityResult =
   | { readonly verdict: "linearizable"; readonly steps: number }
   | {
     readonly verdict: "violated";
@@ -33,7 +33,10 @@ export type Verdict =
 
 export const defaultStepsMax = 20_000_000;
 
-export function checkLinearizable(history: readonly RegisterOperation[], options: CheckOptions = {}): Verdict {
+export function checkLinearizable(
+  history: readonly RegisterOperation[],
+  options: CheckOptions = {},
+): LinearizabilityResult {
   const stepsMax = options.stepsMax ?? defaultStepsMax;
   let steps = 0;
   const byKey = Map.groupBy(history, (operation) => operation.key);

@@ -38,7 +38,7 @@ export interface Situation {
 }
 
 /** Replicas must leave a member, or they stay although it has a problem: for at least `waitMs`, which may be Infinity. */
-export type Verdict =
+export type EvictionDecision =
   | { readonly evicts: EvictionTask["reason"]; readonly message: string }
   | { readonly stays: string; readonly message: string; readonly waitMs: number };
 
@@ -78,7 +78,7 @@ function healthTaints(effect: string): Taint[] {
 }
 
 /** Judges a member that has replicas. Undefined if all is well there. */
-export function verdictOn(member: MemberView, situation: Situation): Verdict | undefined {
+export function verdictOn(member: MemberView, situation: Situation): EvictionDecision | undefined {
   const verdict = problemOf(member, situation);
   if (verdict === undefined || ("stays" in verdict && verdict.waitMs === Infinity)) return verdict;
   const stay = (stays: string, why: string) => ({ stays, message: `${verdict.message}, ${why}`, waitMs: Infinity });
@@ -89,10 +89,10 @@ export function verdictOn(member: MemberView, situation: Situation): Verdict | u
   return situation.hasQuorum ? verdict : stay("NoQuorum", "but nothing moves while most members are silent");
 }
 
-function problemOf(member: MemberView, { settings, now }: Situation): Verdict | undefined {
+function problemOf(member: MemberView, { settings, now }: Situation): EvictionDecision | undefined {
   const { failover, placement } = settings;
   const tolerations = placement?.clusterTolerations ?? [];
-  const problems: Verdict[] = [];
+  const problems: EvictionDecision[] = [];
   const judge = (evicts: EvictionTask["reason"], problem: string, sinceMs: number, limitMs: number) => {
     const message = `${member.name} ${problem}`;
     problems.push(

@@ -8,7 +8,7 @@ import type { Kind, MemberStatus, Template, Work, WorkStatus } from "../types.ts
 import { healthOf } from "./health.ts";
 import { memberOfNamespace } from "./names.ts";
 
-export type Outcome =
+export type ApplyResult =
   | { readonly object: Readonly<Template>; readonly kind: Kind }
   | { readonly reason: "AppliedFailed" | "Conflict" | "SuspendDispatching"; readonly message: string };
 
@@ -16,7 +16,7 @@ export type Outcome =
 export function workStatus(
   work: Readonly<Work>,
   before: WorkStatus | undefined,
-  outcome: Outcome,
+  outcome: ApplyResult,
   now: number,
 ): WorkStatus {
   const applied: NewCondition = "object" in outcome

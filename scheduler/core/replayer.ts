@@ -7,7 +7,7 @@ import type { Evaluator } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Where a pod went, and where it would. Null: to no node. */
-export interface Outcome {
+export interface ReplayedPlacement {
   /** `namespace/name`. */
   readonly pod: string;
   was: string | null;
@@ -22,7 +22,7 @@ export interface Outcome {
  */
 export class Replayer {
   /** The outcome for each pod, by UID, in the order of the decisions. */
-  readonly outcomes: Map<string, Outcome> = new Map();
+  readonly outcomes: Map<string, ReplayedPlacement> = new Map();
   readonly #snapshot: Snapshot;
   readonly #evaluators: ReadonlyMap<string, Evaluator>;
   readonly #seed: number;

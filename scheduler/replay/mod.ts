@@ -1,7 +1,7 @@
 import type { Node } from "../../api/gen/types.ts";
 import { namespaces } from "../../api/resources.ts";
 import type { RestClient } from "../../client/mod.ts";
-import { type Outcome, Replayer } from "../core/replayer.ts";
+import { type ReplayedPlacement, Replayer } from "../core/replayer.ts";
 import { Snapshot } from "../core/snapshot.ts";
 import { pluginOf } from "../extension/adapter.ts";
 import { LoadedPlugin, type LoadedPluginDeps } from "../extension/loaded_plugin.ts";
@@ -24,7 +24,7 @@ export interface ReplayRequest {
 export interface Replayed {
   readonly from: number;
   readonly to: number;
-  readonly pods: readonly Readonly<Outcome>[];
+  readonly pods: readonly Readonly<ReplayedPlacement>[];
 }
 
 /** Decides again what has been decided since a revision. Nothing is written, and no extender is asked. @throws RangeError */

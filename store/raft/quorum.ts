@@ -9,10 +9,10 @@ export interface Quorum {
   /** The highest index that a quorum has. @param matches one index a voter */
   committed(matches: readonly number[]): number;
   /** @param granted and refused are counts of voters */
-  outcome(votes: { granted: number; refused: number; voters: number }): Outcome;
+  outcome(votes: { granted: number; refused: number; voters: number }): VoteResult;
 }
 
-export type Outcome = "won" | "lost" | "pending";
+export type VoteResult = "won" | "lost" | "pending";
 
 /** Any two majorities share a member (paper §5.2, §5.4.3). */
 export const majorityQuorum: Quorum = {
@@ -21,7 +21,7 @@ export const majorityQuorum: Quorum = {
     const ascending = [...matches].sort((a, b) => a - b);
     return ascending[ascending.length - majority(ascending.length)] ?? 0;
   },
-  outcome({ granted, refused, voters }): Outcome {
+  outcome({ granted, refused, voters }): VoteResult {
     const needed = majority(voters);
     if (granted >= needed) return "won";
     return refused > voters - needed ? "lost" : "pending";
@@ -48,7 +48,7 @@ export function outcomeIn(
   quorum: Quorum,
   { voters, outgoing }: Configuration,
   voteOf: (voter: MemberId) => boolean | undefined,
-): Outcome {
+): VoteResult {
   const incoming = outcomeAmong(quorum, voters, voteOf);
   if (outgoing.length === 0 || incoming === "lost") return incoming;
   const before = outcomeAmong(quorum, outgoing, voteOf);
@@ -59,7 +59,7 @@ function outcomeAmong(
   quorum: Quorum,
   voters: readonly MemberId[],
   voteOf: (voter: MemberId) => boolean | undefined,
-): Outcome {
+): VoteResult {
   if (voters.length === 0) return "pending";
   let granted = 0;
   let refused = 0;

@@ -16,7 +16,7 @@ export function canRest(state: RaftState): boolean {
 /** No tick comes for so many. The silence is agreed on, so it counts against nobody; what was learned grows older. */
 export function rest(state: RaftState, ticks: number): void {
   state.isResting = true;
-  state.waryTicks = Math.max(0, state.waryTicks - ticks);
+  state.slowDiskTicksLeft = Math.max(0, state.slowDiskTicksLeft - ticks);
   state.electionTimer.age(ticks);
   for (const { electionTimer } of state.progress.values()) electionTimer.age(ticks);
 }

@@ -17,7 +17,7 @@ import type {
 } from "./messages.ts";
 import { ElectionTimer } from "./election_timer.ts";
 import type { Progress } from "./progress.ts";
-import { type Outcome, outcomeIn } from "./quorum.ts";
+import { outcomeIn, type VoteResult } from "./quorum.ts";
 import { ReadRounds } from "./read_rounds.ts";
 import type { RaftConfig, RaftRule } from "./types.ts";
 
@@ -92,7 +92,7 @@ export class RaftState {
   /** For how long. */
   savingTicks = 0;
   /** The remaining ticks of the longest timeout, which applies after a disk stall. */
-  waryTicks = 0;
+  slowDiskTicksLeft = 0;
 
   constructor(config: RaftConfig) {
     invariant(config.heartbeatTicks >= 1 && config.electionTicks > 2 * config.heartbeatTicks, "timers are ordered");
@@ -142,7 +142,7 @@ export function decidingConfiguration(state: RaftState): Configuration {
   return followsRule(state, "bothMajorities") ? state.configuration : afterLeaving(state.configuration);
 }
 
-export function outcome(state: RaftState, voteOf: (voter: MemberId) => boolean | undefined): Outcome {
+export function outcome(state: RaftState, voteOf: (voter: MemberId) => boolean | undefined): VoteResult {
   return outcomeIn(state.config.quorum, decidingConfiguration(state), voteOf);
 }
 

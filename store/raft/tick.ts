@@ -22,8 +22,8 @@ export function tick(state: RaftState): void {
 function learnFromDisk(state: RaftState): void {
   if (state.saving !== null) state.savingTicks++;
   const hasStalled = state.savingTicks >= state.config.electionTicks;
-  state.waryTicks = hasStalled ? stalledDiskTicks : Math.max(0, state.waryTicks - 1);
-  const ticks = state.waryTicks > 0 ? Infinity : silencePerSave * (state.savingTicks - 1);
+  state.slowDiskTicksLeft = hasStalled ? stalledDiskTicks : Math.max(0, state.slowDiskTicksLeft - 1);
+  const ticks = state.slowDiskTicksLeft > 0 ? Infinity : silencePerSave * (state.savingTicks - 1);
   state.electionTimer.expect(ticks);
   for (const { electionTimer } of state.progress.values()) electionTimer.expect(ticks);
 }

@@ -5,7 +5,7 @@ import { checks } from "./checks.ts";
 import { type Check, type Environment, eventually } from "./helpers.ts";
 import { good } from "./lifecycle.ts";
 
-export interface Outcome {
+export interface CheckResult {
   readonly name: string;
   readonly area: string;
   readonly state: "passed" | "failed" | "not covered";
@@ -25,8 +25,8 @@ export async function runCatalogue(
   api: Api,
   around: Environment,
   { only = "", without = new Set() }: CatalogueOptions = {},
-): Promise<Outcome[]> {
-  const outcomes: Outcome[] = [];
+): Promise<CheckResult[]> {
+  const outcomes: CheckResult[] = [];
   const done = new Map<string, string>();
   for (const [name, key, waitsFor = ""] of behaviours) {
     if (!name.includes(only)) continue;
@@ -68,7 +68,7 @@ async function makeNamespace(api: Api, name: string): Promise<void> {
 }
 
 /** Passed and total by area, what failed and why, what nothing checks; the last line counts. */
-export function report(outcomes: readonly Outcome[], print: (line: string) => void): void {
+export function report(outcomes: readonly CheckResult[], print: (line: string) => void): void {
   for (const it of outcomes) {
     if (it.state === "failed") print(`FAILED ${it.name}\n       ${it.why.split("\n").join("\n       ")}`);
   }
@@ -80,7 +80,7 @@ export function report(outcomes: readonly Outcome[], print: (line: string) => vo
     const own = outcomes.filter((it) => it.area === area);
     print(`${area.padEnd(16)} ${own.filter((it) => it.state === "passed").length} / ${own.length}`);
   }
-  const count = (state: Outcome["state"]) => outcomes.filter((it) => it.state === state).length;
+  const count = (state: CheckResult["state"]) => outcomes.filter((it) => it.state === state).length;
   print(`${count("not covered")} of ${outcomes.length} behaviours are not covered`);
   print(`${count("passed")} passed, ${count("failed")} failed`);
 }

@@ -29,7 +29,7 @@ export interface ClusterOptions {
   readonly isClusterSet?: boolean;
 }
 
-export type Outcome =
+export type LookupResult =
   /** The name is there; no answers: not with records of this type. */
   | {
     readonly kind: "found";
@@ -42,10 +42,10 @@ export type Outcome =
 
 /** The version of Kubernetes's DNS specification that this server implements. */
 const schemaVersion = "1.1.0";
-const nameError: Outcome = { kind: "nameError" };
-const noData: Outcome = { kind: "found", answers: [], additionals: [] };
+const nameError: LookupResult = { kind: "nameError" };
+const noData: LookupResult = { kind: "found", answers: [], additionals: [] };
 
-function found(answers: readonly (ResourceRecord | null)[], additionals: readonly ResourceRecord[] = []): Outcome {
+function found(answers: readonly (ResourceRecord | null)[], additionals: readonly ResourceRecord[] = []): LookupResult {
   return { kind: "found", answers: answers.filter((each) => each !== null), additionals };
 }
 
@@ -59,7 +59,7 @@ export function answerCluster(
   zone: Name,
   view: ClusterView,
   options: ClusterOptions,
-): Outcome {
+): LookupResult {
   const { type, name } = question;
   const { ttlSeconds } = options;
   const [kind, namespace, ...rest] = lowerCase(own).toReversed();
@@ -111,7 +111,7 @@ function answerService(
   { namespace, rest, zone }: ServiceName,
   view: ClusterView,
   options: ClusterOptions,
-): Outcome {
+): LookupResult {
   const [name = "", ...before] = rest;
   const key = `${namespace}/${name}`;
   const service = options.isClusterSet ? view.importedService(key) : view.service(key);
@@ -189,7 +189,7 @@ function endpointTargets(
   );
 }
 
-function targets({ name }: Question, all: readonly Target[], { ttlSeconds }: ClusterOptions): Outcome {
+function targets({ name }: Question, all: readonly Target[], { ttlSeconds }: ClusterOptions): LookupResult {
   const weight = Math.max(1, Math.floor(100 / Math.max(1, all.length)));
   const glue = new Map<string, ResourceRecord>();
   for (const { target, addresses } of all) {
@@ -212,7 +212,12 @@ export function clusterAddresses({ spec }: Readonly<Service>): readonly string[]
 }
 
 /** Answers a reverse lookup: a ClusterIP with its Service, and an endpoint's address with its name in each Service. */
-export function answerReverse(question: Question, zone: Name, view: ClusterView, options: ClusterOptions): Outcome {
+export function answerReverse(
+  question: Question,
+  zone: Name,
+  view: ClusterView,
+  options: ClusterOptions,
+): LookupResult {
   const { name } = question;
   const address = reverseKey(name);
   if (address === null) return nameError;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { EndpointSlice, Service } from "../../../api/gen/types.ts";
 import type { ClusterView } from "../types.ts";
 import { addressKey, reverseName } from "./addresses.ts";
-import { answerCluster, answerReverse, clusterAddresses, type ClusterOptions, type Outcome } from "./cluster.ts";
+import { answerCluster, answerReverse, clusterAddresses, type ClusterOptions, type LookupResult } from "./cluster.ts";
 import { parseType } from "./message.ts";
 import { type Name, parseName } from "./names.ts";
 import { recordText } from "./record_text.ts";
@@ -63,7 +63,7 @@ const view: ClusterView = {
   serial: 7,
 };
 
-function said(outcome: Outcome): string[] | string {
+function said(outcome: LookupResult): string[] | string {
   if (outcome.kind === "nameError") return "no such name";
   if (outcome.kind === "alias") return [recordText(outcome.alias)];
   return outcome.answers.map((each) => recordText(each).replace(/^\S+ 5 IN /, ""));

@@ -3,7 +3,7 @@ import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import type { Transport } from "../../../client/mod.ts";
 import { readUpTo } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import type { Protocol, Verdict } from "../core/outputs.ts";
+import type { DeliveryResult, Protocol } from "../core/outputs.ts";
 import * as limits from "../limits.ts";
 import type { Entry } from "../types.ts";
 
@@ -91,7 +91,7 @@ export class Shipper {
     return !this.#stopped.aborted;
   }
 
-  async #send(entries: readonly Entry[]): Promise<Verdict> {
+  async #send(entries: readonly Entry[]): Promise<DeliveryResult> {
     const { protocol, transport } = this.#output;
     const attempt = new AbortController();
     const abort = () => attempt.abort(new Error("no answer in time"));
@@ -111,7 +111,7 @@ export class Shipper {
     }
   }
 
-  async #sendHalves(entries: readonly Entry[]): Promise<Verdict> {
+  async #sendHalves(entries: readonly Entry[]): Promise<DeliveryResult> {
     if (entries.length === 1) return { again: [], refused: 1, reason: "the line is too large for the output" };
     const half = entries.length >> 1;
     const [a, b] = [await this.#send(entries.slice(0, half)), await this.#send(entries.slice(half))];

@@ -11,7 +11,7 @@ export interface Write {
 }
 
 /** The arrival of what was stored, or why it was not. */
-export type Outcome = number | Refusal;
+export type BulkItemResult = number | Refusal;
 
 export const oneShard = { total: 1, successful: 1, failed: 0 };
 
@@ -54,7 +54,7 @@ export function arrivalOfId(id: string): number | null {
   return /^~\d{1,15}$/.test(id) ? Number(id.slice(1)) : null;
 }
 
-export function itemOf({ index: _index, id }: Write, outcome: Outcome): Json {
+export function itemOf({ index: _index, id }: Write, outcome: BulkItemResult): Json {
   if (outcome instanceof Refusal) {
     return { _index, _id: id, status: outcome.status, error: { type: outcome.type, reason: outcome.message } };
   }

@@ -7,10 +7,10 @@ export interface Protocol {
   readonly contentType: string;
   body(entries: readonly Entry[], nowMs: number): string;
   /** @throws Error: all must be sent again */
-  verdict(entries: readonly Entry[], status: number, answer: string): Verdict;
+  verdict(entries: readonly Entry[], status: number, answer: string): DeliveryResult;
 }
 
-export interface Verdict {
+export interface DeliveryResult {
   readonly again: readonly Entry[];
   /** How many will never be taken. */
   readonly refused: number;
@@ -18,7 +18,7 @@ export interface Verdict {
   readonly reason: string;
 }
 
-const allStored: Verdict = { again: [], refused: 0, reason: "" };
+const allStored: DeliveryResult = { again: [], refused: 0, reason: "" };
 const dayMs = 86_400_000;
 
 /** Also of OpenSearch and of our store. `create` with an id makes it harmless to send a line again. */

@@ -2,7 +2,7 @@ import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { Mutex } from "../../../platform/async/mod.ts";
 import type { OpenDatabase } from "../../../platform/database.ts";
 import { DiskError, type DiskLock, type Platform } from "../../../platform/mod.ts";
-import { checkWrite, type Outcome, type Write } from "../core/bulk.ts";
+import { type BulkItemResult, checkWrite, type Write } from "../core/bulk.ts";
 import {
   addIndex,
   type Catalogue,
@@ -83,9 +83,9 @@ export class LogStore {
   }
 
   /** Writes documents. Each that gets an arrival number is on the disk and searchable from then on. */
-  write(writes: readonly Write[]): Promise<Map<Write, Outcome>> {
+  write(writes: readonly Write[]): Promise<Map<Write, BulkItemResult>> {
     return this.#exclusively(async () => {
-      const outcomes = new Map<Write, Outcome>();
+      const outcomes = new Map<Write, BulkItemResult>();
       for (const [name, ofIndex] of Map.groupBy(writes, ({ index }) => index)) {
         try {
           for (const part of partsOf(ofIndex, this.#segmentBytes)) await this.#writeTo(name, part, outcomes);
@@ -182,7 +182,7 @@ export class LogStore {
     return result;
   }
 
-  async #writeTo(name: string, writes: readonly Write[], outcomes: Map<Write, Outcome>): Promise<void> {
+  async #writeTo(name: string, writes: readonly Write[], outcomes: Map<Write, BulkItemResult>): Promise<void> {
     const index = this.#catalogue.indices.get(name) ?? await this.#change((next) => addIndex(next, name, null));
     const fields = new Map(index.fields);
     const ids = JSON.stringify(writes.flatMap(({ id }) => id ?? []));

@@ -11,7 +11,7 @@ import { askWebhook, UnreachableError } from "../../webhook_client.ts";
 import type { Admission, AdmissionNeeds, Operation } from "../plugin.ts";
 
 /** A webhook's response. */
-export interface Verdict {
+export interface WebhookResponse {
   readonly allowed: boolean;
   /** Why not. */
   readonly status: Json;
@@ -68,7 +68,7 @@ export async function callWebhook(
   hook: MutatingWebhook,
   it: Admission,
   ask: Ask,
-): Promise<Verdict> {
+): Promise<WebhookResponse> {
   if (ask.dryRun && hook.sideEffects !== "None" && hook.sideEffects !== "NoneOnDryRun") {
     throw badRequest(`admission webhook ${JSON.stringify(hook.name)} does not support dry run`);
   }
@@ -92,7 +92,7 @@ async function post(needs: AdmissionNeeds, hook: MutatingWebhook, body: string):
   }
 }
 
-function readVerdict(answer: unknown, apiVersion: string, uid: string): Verdict {
+function readVerdict(answer: unknown, apiVersion: string, uid: string): WebhookResponse {
   const response = dig(answer, "response");
   if (!isRecord(response)) throw new CallError("failed to call webhook: webhook response is missing");
   if (dig(answer, "kind") !== "AdmissionReview" || dig(answer, "apiVersion") !== apiVersion) {
@@ -116,7 +116,7 @@ function readVerdict(answer: unknown, apiVersion: string, uid: string): Verdict 
 }
 
 /** The refusal, in the webhook's own words. */
-export function denial(hook: Pick<MutatingWebhook, "name">, verdict: Verdict): ApiError {
+export function denial(hook: Pick<MutatingWebhook, "name">, verdict: WebhookResponse): ApiError {
   const { status } = verdict;
   const head = `admission webhook ${JSON.stringify(hook.name)} denied the request`;
   const why = text(status["message"]) || text(status["reason"]);

@@ -9,13 +9,13 @@ export interface Fault {
 }
 
 /** A condition without its time and generation. */
-export interface Verdict extends Fault {
+export interface ConditionValue extends Fault {
   readonly type: string;
   readonly status: "True" | "False";
 }
 
 /** A condition that holds has its type for a reason. */
-export function verdict(type: string, fault: Fault | undefined): Verdict {
+export function verdict(type: string, fault: Fault | undefined): ConditionValue {
   return fault === undefined
     ? { type, status: "True", reason: type, message: "" }
     : { type, status: "False", ...fault };
@@ -25,7 +25,12 @@ export function verdict(type: string, fault: Fault | undefined): Verdict {
  * The conditions to write. One that has not changed keeps its time, and those of others (`example.org/Ready`) stay.
  * @param of as it was judged @param before what holds the present conditions
  */
-export function stamped(verdicts: readonly Verdict[], of: KubeObject, before: unknown, nowMs: number): unknown[] {
+export function stamped(
+  verdicts: readonly ConditionValue[],
+  of: KubeObject,
+  before: unknown,
+  nowMs: number,
+): unknown[] {
   const old = items(dig(before, "conditions"));
   const ours = verdicts.map((each) => {
     const same = old.find((it) => dig(it, "type") === each.type && dig(it, "status") === each.status);

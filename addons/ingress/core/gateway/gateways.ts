@@ -3,7 +3,7 @@ import { dig, items } from "../../../../api/json_value.ts";
 import { confined, controllerName, oldestFirst, type Plan, sourceOf, tablesOf } from "../plan.ts";
 import type { Source } from "../rule.ts";
 import type { Site } from "../site.ts";
-import { type Fault, stamped, type Verdict, verdict } from "./conditions.ts";
+import { type ConditionValue, type Fault, stamped, verdict } from "./conditions.ts";
 import type { GatewayLookup } from "./grants.ts";
 import { judgeListeners, type ListenerState, listenerVerdicts } from "./listeners.ts";
 import * as api from "./objects.ts";
@@ -141,7 +141,10 @@ function planStatus({ gateway, source, listeners, refusal }: Ours, services: Gat
   const invalid = listeners.filter((each) => each.invalid).map(({ spec }) => spec.name);
   const partly = { reason: "ListenersNotValid", message: `these listeners are not valid: ${invalid.join(", ")}` };
   const refused = refusal ?? (invalid.length === listeners.length ? partly : undefined);
-  const accepted: Verdict = { ...verdict("Accepted", refused), ...(!refused && invalid.length > 0 ? partly : {}) };
+  const accepted: ConditionValue = {
+    ...verdict("Accepted", refused),
+    ...(!refused && invalid.length > 0 ? partly : {}),
+  };
 
   function whyNotProgrammed(): Fault | undefined {
     if (refused) return { ...refused, reason: "Invalid" };

@@ -1,7 +1,7 @@
 import { matchesLabelSelector, validateLabelSelector } from "../../../../api/labels.ts";
 import type { Rule, Source } from "../rule.ts";
 import type { Certificate } from "../site.ts";
-import { type Fault, type Verdict, verdict } from "./conditions.ts";
+import { type ConditionValue, type Fault, verdict } from "./conditions.ts";
 import { follow, type GatewayLookup } from "./grants.ts";
 import { group, type GroupKind, type Listener, type Reference } from "./objects.ts";
 
@@ -85,7 +85,7 @@ export function allows({ spec, gateway, kinds }: ListenerState, route: Source, l
 }
 
 /** @param waiting why a valid one does not serve yet */
-export function listenerVerdicts(listener: ListenerState, waiting: Fault | undefined): Verdict[] {
+export function listenerVerdicts(listener: ListenerState, waiting: Fault | undefined): ConditionValue[] {
   const { conflict, refusal, unresolved, invalid } = listener;
   return [
     verdict("Accepted", refusal),

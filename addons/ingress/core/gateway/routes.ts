@@ -2,7 +2,7 @@ import { dig, equalJson, items } from "../../../../api/json_value.ts";
 import { covers } from "../hosts.ts";
 import { controllerName, type Plan } from "../plan.ts";
 import type { Source } from "../rule.ts";
-import { type Fault, stamped, type Verdict, verdict } from "./conditions.ts";
+import { type ConditionValue, type Fault, stamped, verdict } from "./conditions.ts";
 import type { GatewayLookup } from "./grants.ts";
 import { allows, type ListenerState } from "./listeners.ts";
 import { group, type Reference, type Route } from "./objects.ts";
@@ -19,7 +19,7 @@ export function attachRoute(
   lookup: GatewayLookup,
   plan: Plan,
 ): void {
-  const judged: { parentRef: Reference; verdicts: Verdict[] }[] = [];
+  const judged: { parentRef: Reference; verdicts: ConditionValue[] }[] = [];
   let read: RouteRules | undefined;
   for (const parentRef of route.spec.parentRefs ?? []) {
     if (parentRef.group !== group || parentRef.kind !== "Gateway") continue;
