@@ -13,16 +13,19 @@ export interface AddOnDefinition {
   readonly summary: string;
   /** `up` enables it unasked wherever it can work. */
   readonly isUsual: boolean;
-  /** Its pods run `cluster/entry/NAME.ts` as the image `sauropod.dev/NAME`; absent: it has none. */
+  /**
+   * The add-on's pods run `cluster/entry/NAME.ts` as the image `sauropod.dev/NAME`. It is absent for an add-on without
+   * pods.
+   */
   readonly program?: {
     readonly runtimes: readonly WorkerRuntime[];
     readonly v8Flags: string;
     /** It keeps files in a volume. */
     readonly writes?: boolean;
-    /** What to do in other runtimes. */
+    /** Advice for users of other runtimes. */
     readonly hint?: string;
   };
-  /** What is left to its user when it comes or goes while the cluster runs. */
+  /** The step that the user must take after enabling or disabling the add-on in a running cluster. */
   readonly afterChange?: string;
   /** In the order in which they are made. */
   objects(spec: ClusterSpec, certificateFor: CertificateFor): Promise<readonly Manifest[]>;

@@ -17,9 +17,9 @@ import { ownProgram } from "./program.ts";
 import type { ClusterSpec } from "./model/spec.ts";
 import type { WorkerRuntime } from "./model/runtimes.ts";
 
-/** What `up` puts into a cluster beside its components: objects like any others, which are their users' from then on. */
+/** Add-ons are ordinary objects that `up` creates in a cluster. From then on they belong to its users. */
 
-/** What the add-ons' images consist of. Every kubelet knows all, so that one can be enabled at any time. */
+/** The programs in the add-ons' images. Every kubelet knows all of them, so that one can be enabled at any time. */
 export const addOnPrograms: readonly Program[] = addOns.flatMap((name) => {
   const { program } = addOnList[name];
   return program === undefined ? [] : [{

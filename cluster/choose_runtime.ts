@@ -3,7 +3,7 @@ import { homeDirectory, readTextIfPresent } from "./home.ts";
 import { type HostTrial, tryHost } from "./host/trial.ts";
 import { type WorkerRuntime, workerRuntimes } from "./model/runtimes.ts";
 
-/** What runs containers here, and whether this machine can isolate them. */
+/** The chosen runtime, and whether this machine can isolate containers. */
 export interface RuntimeChoice extends Isolation {
   readonly runtime: WorkerRuntime;
   /** Nobody asked for this runtime: `auto` chose it because of the obstacles. */
@@ -19,7 +19,7 @@ export interface Isolation {
   readonly hasNftables: boolean;
 }
 
-/** What `auto` means to this user; absent or empty: whatever is best here. */
+/** This variable sets the runtime that `auto` means. If it is absent or empty, the best available one is chosen. */
 const preferenceVariable = "SAUROPOD_RUNTIME";
 
 /** The one place that decides what `up --runtime` comes to: isolated containers wherever nothing stands in their way. */
@@ -34,7 +34,7 @@ export async function chooseRuntime(asked: WorkerRuntime | "auto"): Promise<Runt
   return { runtime: wanted ?? (isFallback ? "process" : "container"), isFallback, ...isolation };
 }
 
-/** By the flag or the environment; null: whatever is best here. */
+/** Returns the runtime that the flag or the environment asks for, or null for the best available one. */
 export function wantedRuntime(asked: WorkerRuntime | "auto"): WorkerRuntime | null {
   const text = asked === "auto" ? Deno.env.get(preferenceVariable) ?? "" : asked;
   if (text === "" || text === "auto") return null;

@@ -13,7 +13,7 @@ import { isClusterName } from "./spec_file.ts";
  * directory holds a cluster, the remains of an interrupted command, or somebody else's data.
  */
 
-/** What `up` applies to a new cluster once it runs. */
+/** The settings and objects that `up` applies to a new cluster once it runs. */
 export interface Bootstrap {
   readonly nodes: readonly NodeSettings[];
   readonly objects: readonly ManifestObject[];

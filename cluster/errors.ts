@@ -23,7 +23,7 @@ interface CliErrorOptions {
 export class CliError extends Error {
   override readonly name = "CliError";
   readonly code: ExitCode;
-  /** What to do about it. */
+  /** The remedy, if one is known. */
   readonly hint: string | undefined;
   constructor(code: ExitCode, message: string, options: CliErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
@@ -41,13 +41,13 @@ function errorWith(code: ExitCode): (message: string, options?: CliErrorOptions)
   return (message, options) => new CliError(code, message, options);
 }
 
-/** What the operating system refused. */
+/** A failure that the operating system reported. */
 export interface SystemFailure {
-  /** Its reason, without Deno's numbers and names of calls. */
+  /** The reason, without Deno's error numbers and names of calls. */
   readonly reason: string;
   /** Where, or "". */
   readonly path: string;
-  /** What usually helps. */
+  /** The usual remedy. */
   readonly way: string;
 }
 

@@ -1,7 +1,7 @@
 /** `controlPlanes: { value: "<n>", ... }` is `--control-planes <n>`. */
 export interface Flag {
   readonly help: string;
-  /** What its value is called; absent: a switch. */
+  /** The name of the flag's value in help. It is absent for a switch. */
   readonly value?: string;
   /** One letter with its dash. */
   readonly short?: string;
@@ -10,10 +10,10 @@ export interface Flag {
   readonly parse?: (text: string) => unknown;
   /** The upper limit of a count. Help and the JSON schema state it, and it is checked wherever the value is read. */
   readonly max?: number;
-  /** Of the environment, which counts where the flag is not given. */
+  /** The environment variable that applies when the flag is not given. */
   readonly variable?: string;
   readonly default?: string | number;
-  /** What help says in the place of the default. */
+  /** The text that help shows in the place of the default. */
   readonly defaultText?: string;
   readonly required?: true;
 }

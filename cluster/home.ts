@@ -31,21 +31,21 @@ export const layout = {
   specLock: "cluster.lock",
   /** Held by whoever creates, starts, stops, restores or removes the cluster. */
   lifecycleLock: "lifecycle.lock",
-  /** What is left to do of an `up`; absent once the cluster is complete. */
+  /** The remaining steps of an `up`. The file is removed once the cluster is complete. */
   creation: "creation.json",
   /** The spec is renamed to this before the first file is deleted. */
   removedSpec: "cluster.json.removed",
   kubeconfig: "kubeconfig",
-  /** What its context changed in the user's kubeconfig. */
+  /** The changes that the cluster's context made to the user's kubeconfig. */
   kubeconfigUndo: "kubeconfig.undo.json",
   /** The same for the kubeconfig of the user who called sudo. */
   callersKubeconfigUndo: "kubeconfig.sudo.undo.json",
   pki: "pki",
-  /** What `up` was told, and by whom. */
+  /** The settings of `up`, with their origins. */
   configuration: "configuration.json",
   /** The copy of the program that a cluster of the npm package runs. */
   program: "program",
-  /** What the apiservers were told: files in Kubernetes's own formats, read at every start. */
+  /** The apiservers' configuration files, in Kubernetes's formats. They are read at every start. */
   config: "config",
   /** One directory for each PVC that the cluster provisions itself. */
   volumes: "volumes",
@@ -67,15 +67,15 @@ export const layout = {
   peers: "run/peers.json",
   /** In a federation's hub, the list of its members on this machine, whose pods may connect to one another. */
   localMembers: "run/local-members.json",
-  /** Of such a member: a JSON list of the other members' address ranges. */
+  /** A federation member's JSON list of the other members' address ranges. */
   linkedClusters: "run/linked-clusters.json",
-  /** Of a rootless member: one directory for each of those members, with the frame relay that leads there. */
+  /** A rootless member has one directory here for each of those members, with the frame relay that leads there. */
   links: "run/links",
   /** Where the host opens connections to the pods of a rootless cluster. */
   podsSocket: "run/pods.sock",
   /** Locked by the kubelet that evicts. */
   eviction: "run/eviction",
-  /** What is broken on purpose; empty when nothing is. */
+  /** The injected faults. The file is empty when there are none. */
   faults: "run/faults.json",
   /** Bytes by component that the supervisor cannot explain by the cluster's data. */
   unexplainedMemory: "run/unexplained-memory.json",

@@ -47,7 +47,7 @@ export function unpackerProgram(): UnpackerProgram {
   };
 }
 
-/** Of this process's environment, what is there. */
+/** Returns those of the named environment variables that are set. */
 function given(...names: readonly string[]): Record<string, string> {
   return Object.fromEntries(names.flatMap((name) => {
     const value = Deno.env.get(name);

@@ -37,7 +37,7 @@ function parseAt(part: string, lineBefore: number): unknown {
   }
 }
 
-/** Of the first line that says anything, from 1. */
+/** Returns the number, from 1, of the first line that is neither blank nor a comment. */
 function firstLine(part: string): number {
   return part.split("\n").findIndex((line) => /^\s*[^\s#]/.test(line)) + 1;
 }

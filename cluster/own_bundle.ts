@@ -1,4 +1,4 @@
-/** What a process that runs from a bundle (`bundle.ts`) needs to know of it. */
+/** This module tells a process that runs from a bundle (`bundle.ts`) about that bundle. */
 
 /** The directory of the bundle that a file lies in; null for a source, and for a file of the npm package. */
 export function bundleDirectoryOf(file: string): string | null {

@@ -4,7 +4,7 @@ import type { Command } from "./host/command.ts";
 import { exists } from "./host/files.ts";
 import { bundleDirectoryOf } from "./own_bundle.ts";
 
-/** What a cluster's processes are made of: a Deno, and this program's files. */
+/** The program that a cluster's processes run: a Deno executable, and this product's files. */
 export interface Program {
   readonly deno: string;
   /** The path of a file named as in the repository. */

@@ -64,7 +64,10 @@ export async function writeSpec(directory: string, spec: ClusterSpec): Promise<v
   await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n", 0o600, true);
 }
 
-/** Of two changes at once, the second sees the first. @returns what was written */
+/**
+ * Changes the spec under a lock, so that the second of two concurrent changes sees the first.
+ * @returns what was written
+ */
 export async function changeSpec(directory: string, change: (spec: ClusterSpec) => ClusterSpec): Promise<ClusterSpec> {
   const path = `${directory}/${layout.spec}`;
   return await withLock(`${directory}/${layout.specLock}`, async () => {

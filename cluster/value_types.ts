@@ -5,7 +5,10 @@ import * as values from "../base/values/mod.ts";
 import type { Flag } from "./flag_types.ts";
 import { type AddOn, addOns } from "./model/add_ons.ts";
 
-/** What flags and configurations take, a reader for each type; {@linkcode valueTypes} says the rest of it. */
+/**
+ * These readers parse the values of flags and configuration files. {@linkcode valueTypes} has their schemas and
+ * writers.
+ */
 
 export {
   imageReference as image,
@@ -37,7 +40,9 @@ export function addOnNames(text: string): (AddOn | "none")[] {
   return values.nameList(text).map((name) => choiceOf(addOnChoices, name));
 }
 
-/** Those that `GangScheduling=true,GenericWorkload=false` switches on; a name alone is on. */
+/**
+ * Returns the gates that a text such as `GangScheduling=true,GenericWorkload=false` switches on. A name alone means on.
+ */
 export function gateNames(text: string): FeatureGate[] {
   return values.nameList(text.replace(/\s*=\s*/g, "=")).flatMap((each) => {
     const [name = "", isOn = "true"] = each.split("=");
@@ -89,10 +94,13 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   }],
 ]);
 
-/** Of readers that are not listed: any text. */
+/** The type of readers that are not listed, which accept any text. */
 export const textType: ValueType = { schema: { type: "string" }, write: asItIs };
 
-/** What a flag makes of a text, wherever it comes from. @param before what it was given already @throws {ValueError} */
+/**
+ * Parses a flag's value, whether it comes from the command line, the environment or a file.
+ * @param before what it was given already @throws {ValueError}
+ */
 export function readValue({ value, choices, parse, max }: Omit<Flag, "help">, text: string, before?: unknown): unknown {
   if (choices !== undefined) return choiceOf(choices, text);
   if (max !== undefined) return countUpTo(max, text);

@@ -15,7 +15,7 @@ export const entryNames = {
   digest: "sha256",
 } as const;
 
-/** Of the manifest and the spec, which are read into memory. */
+/** The size limit of the manifest and the spec, which are read into memory. */
 export const maxDocumentBytes = 4 * 1024 * 1024;
 /** The kernel takes paths of 4,096 bytes, the cluster's directory included. */
 export const maxPathBytes = 3_000;
@@ -26,7 +26,7 @@ export interface Manifest {
   readonly savedAt: string;
   /** The cluster's directory, which the paths of its PersistentVolumes begin with. */
   readonly directory: string;
-  /** Those that workloads name, and that the machine had. */
+  /** The images that workloads refer to and that the machine had. */
   readonly images: readonly { readonly name: string; readonly id: string }[];
   readonly withImages: boolean;
 }
@@ -38,15 +38,21 @@ export function isManifest(value: unknown): value is Manifest {
     images.every((each) => text(record(each).name) !== "" && text(record(each).id) !== "");
 }
 
-/** What pods write: the content of volumes and of isolated nodes' roots. It may hold links and special files. */
+/**
+ * The paths that pods write: the content of volumes and of isolated nodes' roots. They may hold links and special
+ * files.
+ */
 const podFiles = /^(volumes\/[^./][^/]*|data\/kubelet-[^/]+\/root)\/./s;
-/** What the cluster's own processes open, which must not lead elsewhere: regular files and directories only. */
+/**
+ * The trees that the cluster's own processes open. They must not lead elsewhere, so only regular files and directories
+ * are allowed.
+ */
 const ownTrees = /^(pki|config|volumes|data\/registry[^/]*|data\/kubelet-[^/]+\/(manifests|seccomp|root))(\/|$)/;
 const ownEntries = /^(configuration\.json|data|data\/kubelet-[^/]+)$/;
 /** Copies of volumes that were under way. */
 const drafts = /^volumes\/\.drafts(\/|$)/;
 
-/** Whose a path of the cluster's directory is. Null: it is no part of a backup. */
+/** Returns who writes a path in the cluster's directory, or null if backups leave it out. */
 export function ownerOf(path: string): "pods" | "cluster" | null {
   if (podFiles.test(path)) return "pods";
   return ownEntries.test(path) || (ownTrees.test(path) && !drafts.test(path)) ? "cluster" : null;

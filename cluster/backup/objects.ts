@@ -1,4 +1,4 @@
-/** What a backup reads from the stored objects, and what a restore changes in them. They are JSON unless encrypted. */
+/** This module reads stored objects for a backup, and rewrites them for a restore. They are JSON unless encrypted. */
 import { normalize } from "node:path";
 import { encodeJson, parseJsonBytes } from "../../api/codec/json.ts";
 import type { Node, PersistentVolume, Pod } from "../../api/gen/types.ts";

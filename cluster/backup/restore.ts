@@ -57,7 +57,7 @@ function loggerOf({ onProgress }: RestoreOptions): (line: string) => void {
 
 async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
   const { name } = options;
-  // What an interrupted command has left counts as this cluster's own.
+  // The remains of an interrupted command count as this cluster's own.
   const present = await readSpec(name).catch(() => null);
   const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
   await requireMergeable(name, null, spec.kindName);

@@ -12,7 +12,7 @@ import { reserveRevision } from "./revision.ts";
 
 export interface RestoredStore {
   readonly state: RestoredState;
-  /** Its findings are complete once a member has been seeded with `state`. */
+  /** The rewriter's findings are complete once a member has been seeded with `state`. */
   readonly objects: ObjectRewriter;
 }
 

@@ -140,7 +140,7 @@ async function saveStore(spec: ClusterSpec, path: string, platform: Platform): P
   } else await withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform));
 }
 
-/** Those of the names that this machine has an image for. */
+/** Returns the images of these names that this machine has. */
 export async function findImages(names: readonly string[], platform: Platform): Promise<Manifest["images"]> {
   if (names.length === 0 || !exists(imageDirectory())) return [];
   const store = await openImageStore(platform);

@@ -22,7 +22,10 @@ import { usageError } from "../errors.ts";
 import { layout } from "../home.ts";
 import { readUserFile } from "../user_file.ts";
 
-/** What `up` was told for its apiservers: files are read once, copied into the cluster's `config/`, and read from there. */
+/**
+ * The apiserver flags of `up`. Files are read once, copied into the cluster's `config/`, and read from there
+ * afterwards.
+ */
 export interface ApiServerRequest {
   /** A fresh AES-GCM key for Secrets. */
   readonly encryptSecrets?: boolean;
@@ -43,7 +46,7 @@ export interface ApiServerRequest {
   readonly eventTtlMs?: number;
 }
 
-/** What the spec keeps of it. */
+/** The apiserver options as the spec stores them. */
 export interface ApiServerOptions {
   readonly encryption?: true;
   readonly audit?: true;
@@ -187,7 +190,7 @@ resources:
 `;
 }
 
-/** What an apiserver that starts was told, from the files as they are now. */
+/** The options of a starting apiserver, loaded from the files as they are now. */
 export interface LoadedOptions {
   readonly encryption?: EncryptionRule[];
   readonly auditPolicy?: AuditPolicy;
@@ -208,7 +211,7 @@ export function loadApiServerOptions(options: ApiServerOptions): LoadedOptions {
   };
 }
 
-/** Of one apiserver, in the cluster's directory. */
+/** Returns the path of an apiserver's audit log, relative to the cluster's directory. */
 export function auditLogPath(component: string): string {
   return `${layout.logs}/audit-${component}.log`;
 }

@@ -20,7 +20,9 @@ export interface BalancerConfig {
   readonly listenOutside?: readonly string[];
   /** Each apiserver, or another machine's balancer: where it takes TCP and the URL that its health is asked at. */
   readonly backends: readonly { readonly address: string; readonly url: string; readonly isRemote?: boolean }[];
-  /** Which there are by now; asked as often as their health. Absent: always the same. */
+  /**
+   * Returns the current backends, and is called for every round of health checks. If it is absent they never change.
+   */
   readonly currentBackends?: () => BalancerConfig["backends"];
   /** PEM of the authority that signed the apiservers' certificates. */
   readonly ca: string;
@@ -34,7 +36,9 @@ interface Backend {
   /** It is no longer among the current backends, and only keeps its connections. */
   isGone?: boolean;
   healthy: boolean;
-  /** Its health is from a time without clients, and a probe for the first new one is under way. */
+  /**
+   * Whether the backend's health dates from a time without clients, and a probe for the first new client is under way.
+   */
   isStale?: boolean;
   /** Monotonic milliseconds of its last life sign: an answer to a probe, whatever it says, or a byte to any client. */
   heardAt: number;

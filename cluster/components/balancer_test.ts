@@ -137,7 +137,7 @@ Deno.test("startBalancer() takes a client to the next backend when the first han
   const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
   const serving = await watchedBackend(platform, { ...server, ca: authority.cert });
   let hungUp = 0;
-  /** What a client meets that was in the accept queue of a server as it stopped; its last probe was still answered. */
+  /** This happens to a client that was in a server's accept queue when it stopped, right after a successful probe. */
   const leaving = async (listens: boolean) => {
     const listener = await platform.network.streams.listen("tcp:127.0.0.1:0", {}, async (connection) => {
       if (listens) await connection.read(new Uint8Array(16));

@@ -9,7 +9,7 @@ import {
   type TlsIdentity,
 } from "../../platform/mod.ts";
 
-/** What a component that is no API server shows of itself over HTTP. */
+/** The options of the HTTP server of a component other than the apiserver. */
 export interface ComponentServerOptions {
   /** `https://127.64.0.10:10259/metrics`: the address to listen at. */
   readonly url: string;

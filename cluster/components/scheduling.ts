@@ -3,7 +3,10 @@ import { askComponent } from "./component_socket.ts";
 import { instancesOfKind } from "../model/topology.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 
-/** What all schedulers of a cluster, and a replay, have to agree on. Pods' uids bring the chance, so one seed does for all. */
+/**
+ * Returns the settings that all schedulers of a cluster, and a replay, must agree on. One seed suffices, because pods'
+ * UIDs supply the randomness.
+ */
 export function schedulingOf({ schedulerProfiles, featureGates = [] }: ClusterSpec) {
   return {
     profiles: schedulerProfiles ?? [{ schedulerName: "default-scheduler" }],

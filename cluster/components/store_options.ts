@@ -3,7 +3,7 @@ import { byteCount, duration, plain, ValueError } from "../../base/values/mod.ts
 import type { CompactionPolicy, MemberConfig } from "../../store/mod.ts";
 import { CliError, usageError } from "../errors.ts";
 
-/** What `up` was told for the store, in etcd's flags and words. */
+/** The store flags of `up`, named as etcd's are. */
 export interface StoreRequest {
   readonly autoCompactionMode?: string | undefined;
   readonly autoCompactionRetention?: string | undefined;
@@ -11,7 +11,7 @@ export interface StoreRequest {
   readonly corruptCheckTime?: string | undefined;
 }
 
-/** What the spec keeps of it; what is absent is as by default. */
+/** The store options as the spec stores them. An absent one has its default. */
 export interface StoreOptions {
   readonly compaction?: CompactionPolicy;
   /** Null: no quota. */
@@ -99,7 +99,7 @@ function durationMs(flag: string, text: string): number {
   return told(flag, text, () => duration(text));
 }
 
-/** What a value's reader says, in the flag's name. */
+/** Calls `read`, and adds the flag's name to its error. */
 function told<T>(flag: string, text: string, read: () => T): T {
   try {
     return read();

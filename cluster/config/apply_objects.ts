@@ -4,7 +4,10 @@ import type { Transport } from "../../client/types.ts";
 import type { Timers } from "../../platform/mod.ts";
 import { failedError } from "../errors.ts";
 
-/** What was only just made may not be there for all: a definition's kind, a namespace's account. */
+/**
+ * This is how long to retry an object that depends on one that was just created, such as a CRD's kind or a namespace's
+ * ServiceAccount.
+ */
 const patienceMs = 10_000;
 const pauseMs = 100;
 const userAgent = "sauropod-cluster";
@@ -74,7 +77,7 @@ async function send(method: "PATCH" | "DELETE", object: KubeObject, transport: T
   return { message, isEarly: response.status === 404 || /service ?account/i.test(message) };
 }
 
-/** Of an APIResourceList. */
+/** An entry of an APIResourceList. */
 interface ServedResource {
   readonly name: string;
   readonly kind: string;

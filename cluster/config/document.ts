@@ -83,7 +83,7 @@ class TreeReader {
         const name = textOf(key).trim();
         const at = this.#lineOf(key) ?? line;
         const tree = this.read(value, path === "" ? name : `${path}.${name}`, at, depth + 1);
-        // What is merged in comes second to what stands here, wherever.
+        // Keys of this mapping win over merged ones, wherever they stand.
         if (name !== "<<") entries.set(name, tree.kind === "scalar" ? tree : { ...tree, line: at });
         else for (const [merged, inner] of entriesOf(tree)) if (!entries.has(merged)) entries.set(merged, inner);
       }

@@ -12,7 +12,7 @@ export class Draft extends Reading {
   readonly ports: PortMapping[] = [];
   readonly images: ImageSource[] = [];
   readonly manifests: ManifestSource[] = [];
-  /** What relative paths are meant from; "" is where the program was started. */
+  /** The base of relative paths; "" is the working directory. */
   directory = "";
   readonly #fields: Flags;
   readonly #values = new Map<string, { value: unknown; line: number }>();

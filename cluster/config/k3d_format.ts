@@ -202,7 +202,7 @@ function readK3s(draft: Draft, tree: Tree, nodes: K3dNodes): void {
 
 function readK3sFlag(draft: Draft, name: string, value: Tree): void {
   const [, argument = "", rest = ""] = /^([^=]+)=?(.*)$/s.exec(draft.text(value)) ?? [];
-  // What k3s brings and is not to start is not there anyway.
+  // The k3s components that these flags disable do not exist here anyway.
   if (/^(disable|no-deploy|disable-cloud-controller|disable-helm-controller)$/.test(name)) return;
   if (name === "kubelet-arg") return readKubeletFlag(draft, argument, { ...value, kind: "scalar", text: rest });
   if (name === "kube-apiserver-arg") {

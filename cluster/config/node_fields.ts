@@ -5,7 +5,7 @@ import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
 import type { Taint } from "./types.ts";
 
-/** What the formats say alike about nodes and their ports. */
+/** These fields of nodes and their ports are common to all formats. */
 
 const effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
 

@@ -1,7 +1,7 @@
 import { nearest, truth, unwrapped, ValueError } from "../../base/values/mod.ts";
 import type { Scalar, Tree } from "./document.ts";
 
-/** What is done with a field of a mapping. */
+/** A handler reads one field of a mapping. */
 export type Handler = (tree: Tree) => void;
 export type Handlers = Readonly<Record<string, Handler>>;
 
@@ -57,7 +57,7 @@ export class Reading {
     };
   }
 
-  /** What stands in a list; one value alone is a list of one. */
+  /** Returns the items of a list. A single value counts as a list of one. */
   items(tree: Tree): readonly Tree[] {
     if (tree.kind === "listing") return tree.items;
     return tree.kind === "scalar" && tree.text === "" ? [] : [tree];

@@ -4,7 +4,9 @@ import { workerName } from "../model/addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import type { Configuration, NodeSettings } from "./types.ts";
 
-/** What each flag of `up` comes to, and who said so: `--workers`, `SAUROPOD_WORKERS`, `cluster.yaml, line 7`, `default`. */
+/**
+ * The value of each flag of `up`, and its origin: `--workers`, `SAUROPOD_WORKERS`, `cluster.yaml, line 7` or `default`.
+ */
 export interface Resolved {
   readonly values: Readonly<Record<string, unknown>>;
   readonly origins: Readonly<Record<string, string>>;
@@ -51,7 +53,7 @@ export function alignNodes(
   return [...these(false, workers), ...these(true, hollowNodes)];
 }
 
-/** Those with settings, by the names that nodes get. */
+/** Returns the settings of the nodes that have any, by node name. */
 export function settingsByName(
   nodes: readonly NodeSettings[],
   spec: Pick<ClusterSpec, "workerNames"> = {},

@@ -88,7 +88,7 @@ function readProfile(tree: Tree, reading: Reading): ProfileSettings {
 
 type Known = readonly { readonly name: string; readonly points: readonly ExtensionPoint[] }[];
 
-/** What one point's `enabled` and `disabled` say. */
+/** The `enabled` and `disabled` lists of one extension point. */
 interface PluginSet {
   readonly disabled: Map<string, number>;
   /** With their weights: 1 where none is given, as upstream. */

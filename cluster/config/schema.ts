@@ -8,7 +8,7 @@ type Schema = Readonly<Record<string, unknown>>;
 const port: Schema = { type: "integer", minimum: 1, maximum: 65_535 };
 const labels: Schema = { type: "object", additionalProperties: { type: ["string", "boolean", "number"] } };
 
-/** What stands beside the flags' fields. */
+/** The schemas of the fields that have no flags. */
 const extras: Readonly<Record<string, Schema>> = {
   nodes: {
     description: "each node, or several that are alike, in the place of workers and hollowNodes",

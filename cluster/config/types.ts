@@ -19,7 +19,9 @@ export type ImageSource = { readonly path: string } | { readonly name: string };
 /** Objects to make once the cluster runs: a file or a directory of them, or their text. */
 export type ManifestSource = { readonly path: string } | { readonly name: string; readonly text: string };
 
-/** What a configuration file adds to the flags of `up`: node settings, port mappings, images and manifests. */
+/**
+ * The settings that a configuration file adds to the flags of `up`: node settings, port mappings, images and manifests.
+ */
 export interface ClusterExtras {
   readonly nodes: readonly NodeSettings[];
   readonly ports: readonly PortMapping[];
@@ -31,8 +33,8 @@ export const noExtras: ClusterExtras = { nodes: [], ports: [], images: [], manif
 
 /** A configuration of any format, as what `up` takes. */
 export interface Configuration extends ClusterExtras {
-  /** By the names of flags. */
+  /** The values by flag name. */
   readonly values: ReadonlyMap<string, { readonly value: unknown; readonly line: number }>;
-  /** What the file says and has no meaning here, a sentence each. */
+  /** One sentence for each setting of the file that has no effect here. */
   readonly notes: readonly string[];
 }

@@ -8,7 +8,9 @@ export interface ClusterFacts {
   readonly state: "broken" | "stopped" | "orphaned" | "unresponsive" | "running";
   /** Components of a running one. */
   readonly notReady: readonly string[];
-  /** What keeps its pods from each other, in a sentence with the way out; null: nothing. */
+  /**
+   * A description of the firewall rule that blocks traffic between its pods, with the remedy; null if there is none.
+   */
   readonly firewall: string | null;
   /** The certificate that ends first. */
   readonly certificate: { readonly file: string; readonly endsAt: number } | null;

@@ -1,4 +1,4 @@
-/** What one look at the machine, or at its clusters, has found. */
+/** The result of one check of the machine or its clusters. */
 export type Finding =
   | { readonly state: "ok"; readonly says: string }
   /** `limited`: it works, and this would make it better. `missing`: what was asked for does not work. */

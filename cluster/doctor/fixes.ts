@@ -1,4 +1,7 @@
-/** What `doctor --fix` would change so that a user's rootless clusters work, also after a reboot. Nothing here writes. */
+/**
+ * This module plans the changes of `doctor --fix` that make a user's rootless clusters work, also after a reboot. It
+ * writes nothing.
+ */
 import { shellWord } from "../../base/shell.ts";
 import { freeRange, parseRanges, usualCount } from "../rootless/ids.ts";
 import type { Account } from "../host/sudo.ts";
@@ -20,7 +23,7 @@ export interface FixMachine {
   readonly hasSystemd: boolean;
 }
 
-/** Of files with one name, that in the last directory counts: sysctl.d(5). */
+/** Among files of one name, the one in the last directory counts; see sysctl.d(5). */
 const sysctlDirectories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/etc/sysctl.d"];
 
 /** @param user null: only what is the same for all users */

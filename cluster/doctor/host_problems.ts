@@ -1,4 +1,7 @@
-/** What has changed on the host under a cluster: its clock, its address, its disk. `status` and `doctor` both report it. */
+/**
+ * This module finds changes of the host that affect a cluster: its clock, address and disk. `status` and `doctor` both
+ * report them.
+ */
 import { hasCondition } from "../../api/conditions.ts";
 import type { Lease, Node } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";

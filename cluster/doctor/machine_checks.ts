@@ -6,17 +6,17 @@ import { hasPodNetwork, runtimeOf } from "../model/runtimes.ts";
 import { type Check, limited, missing, ok } from "./finding.ts";
 import { installCommand } from "./packages.ts";
 
-/** What {@linkcode machineChecks} judge. */
+/** The input of {@linkcode machineChecks}. */
 export interface MachineFacts {
   readonly os: string;
   /** `6.1.0-18-amd64` */
   readonly kernel: string;
   readonly isRoot: boolean;
-  /** What `up --runtime` would come to. */
+  /** The runtime that `up` would choose. */
   readonly choice: RuntimeChoice;
   /** Why containerd or CRI-O cannot be used, with the way out; null: one listens. */
   readonly criProblem: { readonly says: string; readonly way: string } | null;
-  /** Which limits of containers would not hold, each a sentence with its cure. */
+  /** One sentence, with the remedy, for each container limit that would not be enforced. */
   readonly limitProblems: readonly string[];
   /** A rootless cluster would end when its user logs out. */
   readonly endsAtLogout: boolean;
@@ -24,11 +24,11 @@ export interface MachineFacts {
   readonly programs: ReadonlySet<string>;
   /** Why an ordinary user's containers have one user only, with the way out; null: they have many. */
   readonly idsProblem: string | null;
-  /** Of inotify, for all programs of one user; null where there is no such limit. */
+  /** The limit of inotify instances for one user; null where there is none. */
   readonly inotifyInstances: number | null;
   /** That one process may have, at most. */
   readonly openFiles: number | null;
-  /** Of the disk that clusters lie on. */
+  /** The disk that holds the clusters. */
   readonly disk: { readonly path: string; readonly freeBytes: number };
   /** Null where unknown. */
   readonly availableMemoryBytes: number | null;
@@ -46,7 +46,7 @@ export interface MachineFacts {
 }
 
 const gigabyte = 1e9;
-/** What images, logs and the stores' files take soon. */
+/** Images, logs and the stores' files soon take this much space. */
 const diskWanted = 2 * gigabyte;
 /** Three of each component and three workers, with some pods. */
 const memoryWanted = 2.5 * gigabyte;
@@ -59,7 +59,7 @@ const podRange = "10.0.0.0/8";
 
 const cannotIsolate = "Containers of any image cannot be isolated";
 
-/** What a machine may lack, in the order in which it is told. */
+/** The checks of a machine, in the order in which they are reported. */
 export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "runtime",

@@ -16,7 +16,7 @@ const managers: readonly Manager[] = [
   { program: "apk", install: "apk add", uidmap: "shadow-subids" },
 ];
 
-/** What a program's package is called where it does not have the program's name. */
+/** The names of packages that differ from their program's name. */
 const packages: Readonly<Record<string, string>> = { pasta: "passt" };
 
 export const managerPrograms: readonly string[] = managers.map(({ program }) => program);

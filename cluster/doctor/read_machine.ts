@@ -23,7 +23,7 @@ const programsAskedFor = [...managerPrograms, "pasta", "slirp4netns"];
 const answerMs = 5_000;
 const noLimits = { limitProblems: [], endsAtLogout: false };
 
-/** What its trials make, they remove again. */
+/** Gathers the facts about this machine. Its trials remove everything that they create. */
 export async function readMachine(asked: UpRequest["runtime"], platform: Platform): Promise<MachineFacts> {
   const { clock, disk } = platform;
   const isLinux = Deno.build.os === "linux";

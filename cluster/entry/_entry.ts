@@ -27,7 +27,10 @@ import { clientsStartMs } from "../model/supervision.ts";
 /** A process that runs all components needs some percent of a core at rest. */
 const hostBusyShare = 0.15;
 
-/** What a live host gives to an instance. Entry files add what only a real machine has to the shared `wiring/`. */
+/**
+ * The context that a live host gives to an instance. Entry files add the parts that only a real machine has to the
+ * shared `wiring/`.
+ */
 export type Entry = InstanceContext;
 
 /**
@@ -92,7 +95,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   }
 }
 
-/** What every component shows beside its own metrics. */
+/** Registers the process metrics that every component exposes. */
 export function showProcess(metrics: Metrics): void {
   collectProcess(metrics);
   metrics.gauge("kubernetes_build_info", "The version of Kubernetes that is spoken.").set(1, buildLabels);

@@ -14,7 +14,7 @@ import {
 import type { Address, Component, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { refuse, type Settings } from "./_settings.ts";
 
-/** What the program of an add-on knows of its cluster: what every pod knows, or what a kubeconfig says. */
+/** An add-on's access to its cluster, from the pod's service account or from a kubeconfig. */
 export interface InPod {
   readonly platform: Platform;
   readonly client: RestClient;
@@ -40,7 +40,7 @@ const root = (Deno.env.get("SAUROPOD_ROOT") ?? "").replace(/\/$/, "");
 
 /** With these an add-on runs beside any cluster, in no pod. */
 export const outsideFlags = { kubeconfig: String, "bind-address": String };
-/** Of those that serve an API. The directory has `tls.crt` and `tls.key`. */
+/** The flags of add-ons that serve an API. The directory has `tls.crt` and `tls.key`. */
 export const extensionFlags = { ...outsideFlags, "secure-port": portNumber, "cert-dir": String };
 
 /** Runs an add-on until it is told to end. */

@@ -43,7 +43,10 @@ function backendsOf(spec: ClusterSpec): BalancerConfig["backends"] {
   });
 }
 
-/** Whoever dials an apiserver of another machine reaches this balancer. More of them may come at any time. */
+/**
+ * Returns the addresses of other machines' apiservers, which this balancer answers for. It covers machines that join
+ * later too.
+ */
 function remoteApiServerAddresses(spec: ClusterSpec): string[] {
   if (spec.joined === undefined && spec.roster === undefined) return [];
   const own = ownMachine(spec)?.controlPlanes ?? [];

@@ -65,7 +65,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
   };
 }
 
-/** What a kubelet needs in a cluster of several machines. */
+/** Returns a kubelet's additional dependencies in a cluster of several machines. */
 async function machineDeps(
   entry: Entry,
   { client, tls, images }: { client: RestClient; tls: TlsIdentity; images: ImageStore | undefined },

@@ -49,7 +49,7 @@ function timingLog() {
     add(timing: SchedulingTiming): void {
       ring[count++ % maxTimings] = timing;
     },
-    /** Those numbered above `after`, oldest first; `next` is the `after` of the next question. */
+    /** Returns the timings numbered above `after`, oldest first. `next` is the `after` of the next call. */
     after(after: number): { next: number; timings: SchedulingTiming[] } {
       const from = Math.max(after, count - maxTimings, 0);
       const timings = Array.from({ length: Math.max(0, count - from) }, (_, i) => ring[(from + i) % maxTimings]);

@@ -1,4 +1,4 @@
-/** What runs beside the test apiserver. */
+/** The mode selects the components that run beside the test apiserver. */
 export const envtestModes = ["api", "cleanup", "full"] as const;
 
 export type EnvtestMode = typeof envtestModes[number];

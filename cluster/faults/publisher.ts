@@ -91,7 +91,7 @@ export function encodeTable(table: FaultTable): string {
   return isEmpty(table) ? "" : JSON.stringify(table) + "\n";
 }
 
-/** What a starting component finds: no file, an empty one or one that cannot be read mean that nothing is wrong. */
+/** Decodes the fault table's file. A missing, empty or unreadable file means that there are no faults. */
 export function decodeTable(text: string | null): FaultTable {
   return asFaultTable(fieldsOf(text)) ?? noFaults;
 }

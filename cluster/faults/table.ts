@@ -1,7 +1,10 @@
 import { record } from "../../api/json_value.ts";
 import { type DiskCondition, type LinkRule, rulesMax } from "../../platform/faults/mod.ts";
 
-/** What is wrong on purpose in a cluster. The supervisor keeps it, every component holds the newest it was told. */
+/**
+ * The faults that are injected into a cluster. The supervisor owns the table, and every component holds the newest
+ * version that it has received.
+ */
 export interface FaultTable {
   /** Grows with each change. */
   readonly version: number;
@@ -9,7 +12,10 @@ export interface FaultTable {
   readonly disks: readonly (DiskCondition & Owned & { readonly component: string })[];
 }
 
-/** Who broke it: each heals its own. `user` for the command line's single faults, a run's name for an experiment's. */
+/**
+ * The owner of a fault, who alone heals it: `user` for single faults from the command line, or the name of an
+ * experiment's run.
+ */
 interface Owned {
   readonly owner: string;
 }

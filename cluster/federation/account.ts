@@ -114,7 +114,10 @@ export async function removeAccount(member: RestClient, name: string): Promise<v
   await member.delete(clusterRoles, name, undefined, { propagationPolicy: "Background" }).catch(nullIfNotFound);
 }
 
-/** What is left of an earlier account of the name gets the new owner, or the garbage collector would delete it. */
+/**
+ * Creates the object. A leftover of an earlier account of that name gets the new owner, or the garbage collector would
+ * delete it.
+ */
 async function getOrCreate<T extends KubeObject>(client: RestClient, info: ResourceInfo, object: T): Promise<T> {
   const { name = "", namespace, ownerReferences } = object.metadata ?? {};
   try {

@@ -1,4 +1,4 @@
-/** What this machine keeps about a federation, beside the hub's API. */
+/** This module stores this machine's state of a federation, which is not in the hub's API. */
 import { dataDirectory, ensureHome, lockFile } from "../home.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { changeSpec } from "../spec_file.ts";

@@ -103,7 +103,7 @@ function register(
         platform,
       )
         .catch(memberFailure);
-      // What an administrator has changed of a member that `up` made stays.
+      // An administrator's changes to a member that `up` made are kept.
       const { zones, region, provider, labels }: Partial<MemberRequest> = isOwn && existing ? {} : request;
       const place = omitUndefined({ zones: zones && [...zones], region, provider, labels });
       const { skipVerify, proxyUrl } = access.overrides ?? {};

@@ -5,7 +5,10 @@ import { tryRead } from "./files.ts";
 import { signalProcess } from "./processes.ts";
 import type { ThreadSample } from "../supervisor/watchdog.ts";
 
-/** What a component's process is doing, according to /proc, and pausing it in a way that the supervisor respects. */
+/**
+ * This module reads a component's process state from /proc, and pauses the process in a way that the supervisor
+ * respects.
+ */
 
 /** /proc counts time in USER_HZ, which is 100 on every architecture that Deno runs on. */
 const msPerTick = 10;

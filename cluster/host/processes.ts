@@ -44,7 +44,7 @@ export function runningPids(): number[] {
   }
 }
 
-/** What {@linkcode identify} gave, as JSON. */
+/** Parses a result of {@linkcode identify} from JSON. */
 export function parseProcess(text: string | null): ProcessId | null {
   return asProcess(fieldsOf(text));
 }

@@ -8,7 +8,7 @@ export interface Account {
   readonly home: string;
 }
 
-/** By the system's user database, which may be more than /etc/passwd. */
+/** Looks a user up in the system's user database, which may be more than /etc/passwd. */
 export function accountOf(uid: number): Account | null {
   let text: string;
   try {

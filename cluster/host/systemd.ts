@@ -1,4 +1,4 @@
-/** What systemd offers this process: transient scopes, delegated cgroups, and a user manager that outlives logins. */
+/** This module uses systemd for transient scopes, delegated cgroups, and a user manager that outlives logins. */
 import { stretched } from "../deadlines.ts";
 import type { Command } from "./command.ts";
 import { exists } from "./files.ts";

@@ -18,7 +18,7 @@ import {
   YamlTextError,
 } from "./splice.ts";
 
-/** What {@linkcode addContext} changed, so that {@linkcode takeContext} can bring back the very same text. */
+/** The changes of {@linkcode addContext}, from which {@linkcode takeContext} restores the exact earlier text. */
 export interface Undo {
   /** Pieces that were put in, each naming the context, and what stood there before. */
   readonly pieces: readonly Piece[];
@@ -103,7 +103,7 @@ const nothingBefore: Undo = { pieces: [], currentPiece: null, current: "" };
 
 /** Puts back what was there, piece by piece, where it is still to be found. */
 function undoPieces(map: TextMap, { pieces, currentPiece, current }: Undo, name: string): string {
-  // What was current before may have gone since, as other clusters of ours do.
+  // The context that was current before may have been removed since, as those of our other clusters are.
   const isBack = currentOf(map.value) === name && (current === "" || known(map.value, current) !== "");
   let { text } = map;
   for (const { now, before } of currentPiece !== null && isBack ? [...pieces, currentPiece] : pieces) {

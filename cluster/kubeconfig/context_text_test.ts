@@ -14,7 +14,7 @@ interface Config {
   users?: { name: string }[];
 }
 
-/** What kubectl reads; it takes its YAML as version 1.1. */
+/** Parses a kubeconfig as kubectl does, as YAML 1.1. */
 function read(text: string): Config {
   return parse(text, { version: "1.1" }) as Config;
 }

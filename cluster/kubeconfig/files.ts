@@ -104,7 +104,7 @@ export async function writeKubeconfigText(path: string, text: string): Promise<v
       await Deno.rename(temporary, target);
     } catch (error) {
       await Deno.remove(temporary).catch(() => {});
-      // What is not there yet, or does not fit, is not to be written in place either.
+      // A file that does not exist yet, or that does not fit on the disk, must not be written in place either.
       if (info === null || isFull(error)) throw error;
       await Deno.writeTextFile(target, text, { create: false });
     }

@@ -150,7 +150,7 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
       if (owner === "this cluster" || isLeftOver) await takeFrom(path, name);
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
-      // Of a file that cannot be read it is known only from the record whether the context ever was in it.
+      // For an unreadable file, only the record tells whether the context was ever in it.
       const isReadable = await readKubeconfig(path).then(() => true, () => false);
       if (!isReadable && !merged.includes(await realPath(path))) continue;
       problems.push(`${error.message}. It may still name the context ${await contextNameOf(name)}`);
@@ -193,7 +193,7 @@ async function takeFrom(path: string, name: string): Promise<void> {
   });
 }
 
-/** What is remembered of the last merge, beside the cluster's own files. */
+/** The record of the last merge, which is kept in the cluster's directory. */
 interface Merged {
   readonly path: string;
   /** The file was made for the cluster's context. */

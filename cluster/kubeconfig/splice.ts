@@ -28,7 +28,7 @@ export class YamlTextError extends Error {
 /** A mapping in YAML text, whose lists can be changed while every other character stays as it is. */
 export interface TextMap {
   readonly text: string;
-  /** What the text says; null for nothing. */
+  /** The parsed value of the text; null if it is empty. */
   readonly value: unknown;
   /** Null: the text holds no mapping yet. */
   readonly root: YAMLMap | null;

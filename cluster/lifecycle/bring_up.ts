@@ -125,7 +125,7 @@ async function create(
     await reportHostWarnings(spec, options, platform);
     await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, platform);
   } catch (error) {
-    // What cannot be taken away now must not hide why; `down` tries again.
+    // A failure of the clean-up must not hide the original error. `down` tries again.
     if (!options.retain) await undo().catch(() => {});
     throw error;
   }

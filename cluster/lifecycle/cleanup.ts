@@ -34,7 +34,7 @@ export async function sweepContainers(
     const process = identify(pid);
     if (process !== null) found.push(process);
   }
-  // Who waits for an isolated container goes on: it writes down how that ended.
+  // The shim of an isolated container is spared at first, so that it can record the exit status.
   const programs = found.filter(({ pid }) => isPlain || !marked.has(pid));
   if (graceMs > 0) await endProcesses(programs, graceMs);
   for (const { pid } of found) signalProcess(pid, "SIGKILL");
@@ -88,7 +88,9 @@ export async function removeRuntimeState(
   }
 }
 
-/** What workers that the cluster no longer has have left: limits, mounts, a bridge, files, an identity. Idempotent. */
+/**
+ * Removes the cgroups, mounts, bridge, files and identity of workers that the cluster no longer has. It is idempotent.
+ */
 export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform): Promise<void> {
   const own = dataDirectory(spec.name);
   for (const file of await platform.disk.list(`${own}/${layout.pki}`)) {

@@ -9,7 +9,7 @@ import type { ControlResponse } from "../supervisor/control.ts";
 
 const readyPollMs = 50;
 
-/** What scaling and upgrading need of a running cluster, be it live or simulated. */
+/** The interface to a running cluster, live or simulated, that scaling and upgrading use. */
 export interface ClusterControl {
   readonly platform: Platform;
   /** The cluster's own directory on the platform's disk. */
@@ -79,7 +79,7 @@ export async function writeRecord(
   await platform.disk.writeFileAtomic(`${directory}/${file}`, utf8(JSON.stringify(value) + "\n"));
 }
 
-/** What {@linkcode writeRecord} wrote, or null. */
+/** Reads a record of {@linkcode writeRecord}, or returns null. */
 export async function readRecord<T>(
   { platform: { disk }, directory }: ClusterControl,
   file: string,

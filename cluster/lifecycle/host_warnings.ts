@@ -1,4 +1,4 @@
-/** What `up` and `start` tell about the machine. */
+/** This module has the warnings about the machine that `up` and `start` print. */
 import type { Platform } from "../../platform/mod.ts";
 import { chooseRuntime } from "../choose_runtime.ts";
 import { failedError } from "../errors.ts";

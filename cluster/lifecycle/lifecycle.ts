@@ -206,7 +206,7 @@ export async function launchPortForwarder(spec: ClusterSpec, platform: Platform)
 
 interface Launch {
   readonly spec: ClusterSpec;
-  /** Its file in `entry/`, and its log. */
+  /** The name of its file in `entry/`, and of its log. */
   readonly what: "supervisor" | "gate";
   readonly flags?: readonly string[];
   readonly wrap: (command: Command) => Command | Promise<Command>;
@@ -309,7 +309,7 @@ async function cleanUp(what: string, step: Promise<void> | undefined, { log }: P
   });
 }
 
-/** What a supervisor has started, whether it lives or not. */
+/** Returns the processes that a supervisor has started, whether they are alive or not. */
 export async function recordedProcesses(directory: string): Promise<ProcessId[]> {
   const { components } = fieldsOf(await readTextIfPresent(`${directory}/${layout.state}`));
   return Array.isArray(components) ? components.flatMap((each) => asProcess(each) ?? []) : [];

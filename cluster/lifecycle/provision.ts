@@ -25,7 +25,10 @@ import { addressesForOthers, isFree, requireLoopback } from "../network/taken_ad
 import { whyNotFree } from "../network/virtual_ip.ts";
 import type { TimerProfile } from "../model/timers.ts";
 
-/** What `up` was asked for: `options.ts`, and what has another shape than its flags. It is checked for range by {@linkcode provision}. */
+/**
+ * The request of `up`: the values of `options.ts`, and those whose shape differs from their flags. {@linkcode
+ * provision} checks their ranges.
+ */
 export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | "workerNames" | "federation"> {
   readonly name: string;
   readonly controlPlanes: number;
@@ -121,7 +124,10 @@ async function checkThresholds(text: string | undefined): Promise<void> {
   }
 }
 
-/** What checks them is the whole apiserver: it is loaded only when something was said. */
+/**
+ * Reads and validates the apiserver options. That needs the whole apiserver, which is loaded only when an option is
+ * given.
+ */
 async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOptions> {
   if (Object.values(request).every((each) => each === undefined || each === false)) {
     return { options: {}, files: new Map() };
@@ -192,7 +198,7 @@ async function findCni(
   return cni;
 }
 
-/** What a new cluster takes of the machine. Called once, when all checks have passed. */
+/** The resources of the machine that a new cluster claims. Each is claimed once, after all checks have passed. */
 export interface Claims {
   /** Takes the cluster's directory. @throws CliError when the name is taken */
   directory(): Promise<string>;

@@ -15,7 +15,7 @@ import { isStandby } from "../model/supervision.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { definitionOf } from "../model/components.ts";
 
-/** What happens on the way up, for whoever shows it. */
+/** An event of the start-up, for a progress display. */
 export type Progress =
   | { readonly kind: "ready"; readonly name: string; readonly detail: string; readonly elapsedMs: number }
   | { readonly kind: "notReady"; readonly name: string; readonly detail: string }

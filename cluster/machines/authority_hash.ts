@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 
-/** What kubeadm knows an authority by: SHA-256 over its public key (SubjectPublicKeyInfo, DER). */
+/** Returns kubeadm's hash of a CA: SHA-256 over its public key (SubjectPublicKeyInfo, DER). */
 export async function authorityHash(certificatePem: string): Promise<string> {
   const der = new X509Certificate(certificatePem).publicKey.export({ type: "spki", format: "der" });
   const digest = await crypto.subtle.digest("SHA-256", new Uint8Array(der));

@@ -14,7 +14,7 @@ import { algorithm, importKey, type KeyPair, newKey } from "../pki/authority.ts"
 const lookMs = 100;
 const issuedWithinMs = 30_000;
 
-/** What kubelets ask two of Kubernetes's signers for. */
+/** The two certificates that a kubelet requests, with their signers. */
 const purposes = {
   client: { signerName: "kubernetes.io/kube-apiserver-client-kubelet", usage: "client auth" },
   server: { signerName: "kubernetes.io/kubelet-serving", usage: "server auth" },
@@ -23,7 +23,7 @@ const purposes = {
 export interface NodeCertificateRequest {
   readonly node: string;
   readonly purpose: keyof typeof purposes;
-  /** Of a server. */
+  /** The addresses of a serving certificate. */
   readonly addresses?: readonly string[];
   /** PKCS#8 PEM of an earlier certificate; absent: a new one is made. */
   readonly key?: string;

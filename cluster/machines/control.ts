@@ -2,7 +2,7 @@ import type { Platform } from "../../platform/mod.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import type { ComponentStatus } from "../supervisor/control.ts";
 
-/** What this folder needs of the local machine: a part of `lifecycle/`'s ClusterControl, which describes each member. */
+/** The part of `lifecycle/`'s ClusterControl that this folder needs. The members are described there. */
 export interface MachineControl {
   readonly platform: Platform;
   readonly directory: string;

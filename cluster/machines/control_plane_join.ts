@@ -1,4 +1,6 @@
-/** What `join --control-plane` does beyond a worker's join. The membership controller does the rest. */
+/**
+ * This module has the steps of `join --control-plane` beyond a worker's join. The membership controller does the rest.
+ */
 import { must } from "../../base/assert.ts";
 import type { RestClient } from "../../client/types.ts";
 import { poll } from "../../platform/async/mod.ts";

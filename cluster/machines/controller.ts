@@ -33,7 +33,7 @@ export interface MachineControllerConfig {
   readonly apiNames: readonly string[];
   /** Whether this machine admits others now. Absent on a worker, which never does. */
   readonly isLeader?: () => boolean;
-  /** What `cluster status` says. */
+  /** Sets the detail that `cluster status` shows. */
   readonly report: (detail: string) => void;
 }
 

@@ -31,7 +31,7 @@ export const signaturePrefix = "jws-kubeconfig-";
 export interface Discovered {
   /** The authority by which the cluster's servers are known, PEM. */
   readonly ca: string;
-  /** By how much this machine's clock is ahead of the cluster's, to the second. */
+  /** The offset of this machine's clock from the cluster's, accurate to a second. */
   readonly clockAheadMs: number;
 }
 

@@ -66,7 +66,10 @@ export function serversOf({ roster, joined }: ClusterSpec): string[] {
   return roster?.machines.map(serverOf) ?? (joined === undefined ? [] : [joined.server]);
 }
 
-/** What a machine publishes, if it is listed itself: a store that was restored elsewhere may hold a roster of others. */
+/**
+ * Returns the roster that a machine publishes, if that lists the machine itself: a store that was restored elsewhere
+ * may hold a roster of others.
+ */
 export async function rosterAt(server: string, client: RestClient): Promise<Published | null> {
   const published = await readRoster(client);
   return published?.roster.machines.some((each) => serverOf(each) === server) ? published : null;

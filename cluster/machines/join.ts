@@ -31,7 +31,7 @@ import { tokenText } from "./token.ts";
 import { joinConfig, joinedSpec, type SharedSpec } from "./join_objects.ts";
 
 export interface JoinRequest extends JoinTarget {
-  /** Of the cluster, on this machine. */
+  /** The cluster's name on this machine. */
   readonly name: string;
   readonly nodeName: string;
   /** With it, the machine also gets a control plane. */
@@ -127,7 +127,7 @@ async function registerNode(
   // Loaded here: no other verb needs to ask for certificates.
   const { requestCertificate } = await import("./certificates.ts");
   const own = await requestCertificate(guest, { node, purpose: "client" }, platform);
-  // Its proxy has no other identity.
+  // The machine's proxy uses the node's identity.
   for (const file of [node, "proxy"]) {
     await write(`${file}.crt`, own.cert);
     await write(`${file}.key`, own.key);
@@ -214,7 +214,7 @@ async function readSharedSpec(guest: RestClient, { server, token }: JoinRequest)
   }
 }
 
-/** By which this machine speaks to the cluster's. */
+/** Returns the local address from which this machine reaches the cluster. */
 async function ownAddress(server: string): Promise<string> {
   const [hostname = "", port = ""] = server.split(":");
   using connection = await Deno.connect({ hostname, port: Number(port) });

@@ -12,8 +12,8 @@ import { rosterConfig } from "./roster_object.ts";
 import { joinerGroup } from "./token.ts";
 
 /**
- * What a cluster must hold so that machines with a token can join: kubeadm's objects by kubeadm's names, and one that says
- * what this cluster is made like. @see kubernetes cmd/kubeadm/app/phases/bootstraptoken
+ * These objects let machines join with a token: kubeadm's, under kubeadm's names, and one with this cluster's settings.
+ * @see kubernetes cmd/kubeadm/app/phases/bootstraptoken
  */
 
 /** Read by whoever knows no authority yet. */
@@ -23,7 +23,7 @@ export const clusterInfoPath = `/api/v1/namespaces/${clusterInfo.namespace}/conf
 export const joinConfig = { namespace: "kube-system", name: "sauropod-join" } as const;
 const nodesGroup = "system:nodes";
 
-/** What a joining machine is told; the rest of its spec is its own. */
+/** The settings that a joining machine receives. The rest of its spec is its own. */
 export type SharedSpec = ClusterSettings & Pick<ClusterSpec, "controlPlanes">;
 
 export function sharedSpec(spec: SharedSpec): SharedSpec {

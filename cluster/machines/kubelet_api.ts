@@ -1,4 +1,4 @@
-/** What a kubelet serves for its machine beside the kubelet's API: the local volumes, and the images made there. */
+/** This module serves a machine's local volumes, and the images that were made there, beside the kubelet's API. */
 import type { ImageStore } from "../../containers/mod.ts";
 import type { LocalVolumes } from "../../controllers/mod.ts";
 import type { HttpHandler, Timers } from "../../platform/mod.ts";

@@ -9,11 +9,11 @@ import {
   withRetired,
 } from "../model/roster.ts";
 
-/** What is known of the store's members, by their names. */
+/** The known state of the store's members, by name. */
 export interface StoreView {
   readonly voters: ReadonlySet<string>;
   readonly learners: ReadonlySet<string>;
-  /** Those that respond and know a leader. */
+  /** The members that respond and know a leader. */
   readonly up: ReadonlySet<string>;
 }
 

@@ -2,13 +2,13 @@ import type { Node } from "../../api/gen/types.ts";
 import { isIpv4 } from "../../api/names.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 
-/** Which of the cluster's machines this one is. */
+/** The identity of this machine within the cluster. */
 export interface MachineIdentity {
   /** The first two bytes of every pod's address: `10.64`. */
   readonly podPrefix: string;
   /** At which other machines reach the one that the cluster was made on; null: it has left. */
   readonly homeAddress: string | null;
-  /** Of this machine's Node, where it has joined; null: the cluster was made here. */
+  /** The name of this machine's Node if it has joined; null if the cluster was created here. */
   readonly joinedAs: string | null;
 }
 

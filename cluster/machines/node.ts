@@ -72,7 +72,10 @@ export async function awaitRange(
   });
 }
 
-/** Whoever keeps the cluster's machines deletes the Node then, unless a machine at another address has taken it over. */
+/**
+ * Marks the Node as leaving. The machine controller then deletes it, unless a machine at another address has taken it
+ * over.
+ */
 export async function announceLeaving(
   client: RestClient,
   { name, address }: { readonly name: string; readonly address: string | undefined },

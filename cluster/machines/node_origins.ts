@@ -1,7 +1,8 @@
 /**
- * Which kubelet is asked for a machine's volumes and images. A worker writes its own Node's labels, annotations and status,
- * so they prove little. What counts is the Node's name, and a pod range that it was the first to have: the route to that
- * range leads to the machine of its annotation, which the apiserver does not let it remove.
+ * This module chooses the kubelet to ask for a machine's volumes and images. A worker writes its own Node's labels,
+ * annotations and status, so they prove little. The choice rests on the Node's name, and on a pod range that it was the
+ * first to have: the route to that range leads to the machine of its annotation, which the apiserver does not let it
+ * remove.
  */
 import { hasCondition } from "../../api/conditions.ts";
 import type { Node } from "../../api/gen/types.ts";

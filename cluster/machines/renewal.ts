@@ -7,7 +7,7 @@ import type { Renewed } from "../pki/renewal.ts";
 import type { JoinedMachine } from "./spec.ts";
 
 /**
- * What a machine that has joined does in the place of signing by itself: it asks the cluster again, for the same keys.
+ * Renews a joined machine's certificates. It cannot sign them itself, so it asks the cluster again, for the same keys.
  * @param directory of its certificates @param now milliseconds since 1970
  */
 export async function renewByRequest(

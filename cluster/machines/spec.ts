@@ -1,12 +1,12 @@
-/** What makes this machine one of a cluster that lives on another. */
+/** The part of the spec of a machine that has joined a cluster on another machine. */
 export interface JoinedMachine {
-  /** Its Node, and the only one here. */
+  /** The name of the machine's only Node. */
   readonly node: string;
-  /** Which worker of the cluster: its pods have 10.S.NUMBER.0/24. */
+  /** The worker's number in the cluster. Pods on it have addresses in 10.S.NUMBER.0/24. */
   readonly number: number;
   /** Where the cluster's API answers this machine: `192.168.1.5:6443`. */
   readonly server: string;
-  /** Its own address in the network of machines. Earlier versions did not record it. */
+  /** The machine's address in the network of machines. Earlier versions did not record it. */
   readonly address?: string;
 }
 

@@ -4,7 +4,7 @@ import { type MachineRoster, portsOf, publishedMember, type RosterMachine } from
 
 const responseMs = 2_000;
 
-/** What each of the roster's members says of itself, by its name. Those that do not respond are left out. */
+/** Returns the status of each member in the roster, by name. Members that do not respond are left out. */
 export async function askMembers(
   { machines }: MachineRoster,
   access: RemoteStoreConfig,
@@ -26,7 +26,7 @@ export function membersUp(statuses: ReadonlyMap<string, StoreStatus>): Set<strin
   return new Set([...statuses].filter(([, { leaderId }]) => leaderId !== "").map(([id]) => id));
 }
 
-/** Those of a machine's ports that this one cannot connect to. */
+/** Returns the ports of a machine that this one cannot connect to. */
 export async function closedPorts(machine: RosterMachine, { network, timers }: Platform): Promise<number[]> {
   const expiry = new AbortController();
   const timer = timers.schedule(responseMs, () => expiry.abort());

@@ -8,7 +8,7 @@ export interface BootstrapToken {
   readonly secret: string;
 }
 
-/** Whom a token makes somebody a member of; kubeadm's name, so that its roles hold. */
+/** The group of those who authenticate with a join token. It has kubeadm's name, so that kubeadm's roles apply. */
 export const joinerGroup = "system:bootstrappers:kubeadm:default-node-token";
 export const tokenNamespace = "kube-system";
 const alphabet = "abcdefghijklmnopqrstuvwxyz0123456789";

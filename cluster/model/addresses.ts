@@ -32,7 +32,7 @@ export function numberInName(name: string): number {
   return Number(/\d+$/.exec(name)?.[0] ?? 0);
 }
 
-/** Of this machine's workers, in ascending order. */
+/** Returns the numbers of this machine's workers, in ascending order. */
 export function workerNumbers(spec: ClusterSpec): readonly number[] {
   return spec.workerNumbers ?? Array.from({ length: spec.workers }, (_, i) => i + 1);
 }
@@ -53,12 +53,15 @@ export function storeMembers(spec: ClusterSpec): number[] {
   return spec.storeMembers?.numbers.toSorted((a, b) => a - b) ?? firstStoreMembers(spec);
 }
 
-/** Of this machine's control planes. A worker has those of the first machine, which its balancer stands in for. */
+/**
+ * Returns the numbers of this machine's control planes. A worker has those of the first machine, which its balancer
+ * stands in for.
+ */
 export function controlPlaneNumbers(spec: ClusterSpec): readonly number[] {
   return ownMachine(spec)?.controlPlanes ?? Array.from({ length: spec.controlPlanes }, (_, i) => i);
 }
 
-/** Of those that the cluster began with. */
+/** Returns the numbers of the store members that the cluster began with. */
 export function firstStoreMembers(spec: ClusterSpec): number[] {
   if (spec.joined !== undefined) return [];
   return Array.from({ length: spec.firstControlPlanes ?? spec.controlPlanes }, (_, i) => i);
@@ -86,12 +89,15 @@ export function etcdServerIdentity(spec: ClusterSpec, index: number): string {
   return firstStoreMembers(spec).includes(index) ? "etcd-server" : `etcd-server-${index}`;
 }
 
-/** What its cgroups are called: two homes on one machine may have clusters of one name. */
+/**
+ * Returns the name of the cluster's cgroups. It includes the ID, because two homes on one machine may have clusters of
+ * one name.
+ */
 export function cgroupNameOf({ name, clusterId }: Pick<ClusterSpec, "name" | "clusterId">): string {
   return `${name}.${clusterId.slice(0, 8)}`;
 }
 
-/** Of nodes, pods and Services on a network of their own. */
+/** Returns the range of nodes, pods and Services in a cluster with a pod network. */
 export function clusterCidr(spec: Pick<ClusterSpec, "slice" | "podCidr">): string {
   return `${podPrefix(spec)}.0.0/16`;
 }
@@ -143,7 +149,7 @@ export function serviceCidr(spec: ClusterSpec): string {
   return spec.serviceCidr ?? `${hasPodNetwork(spec) ? podPrefix(spec) : `127.${spec.slice}`}.${serviceBlock}.0/20`;
 }
 
-/** Of Services of type LoadBalancer. */
+/** Returns the range of addresses for Services of type LoadBalancer. */
 export function loadBalancerCidr(spec: ClusterSpec): string {
   return hasPodNetwork(spec) ? `${podPrefix(spec)}.0.0/24` : `127.${spec.slice}.3.0/24`;
 }

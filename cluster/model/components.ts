@@ -55,8 +55,9 @@ type Endpoint = (spec: ClusterSpec, number: number) => string;
 
 export interface ComponentDefinition {
   /**
-   * What there is one instance of it for. The kinds per `cluster` run on the first machine, and a machine that has joined
-   * as a worker runs only those per `machine` and per `worker`. A `host` is no component itself: it is a process that runs all the others.
+   * The unit that has one instance of this component. The kinds per `cluster` run on the first machine, and a machine
+   * that has joined as a worker runs only those per `machine` and per `worker`. A `host` is no component itself: it is
+   * a process that runs all the others.
    */
   readonly per: "control plane" | "store member" | "worker" | "cluster" | "machine" | "host";
   /** Whether a cluster has this component. Default: always. */
@@ -95,7 +96,7 @@ export interface ComponentDefinition {
   readonly isOptional?: true;
   /** It runs from the sources, and not from the bundle, because few clusters have it. */
   readonly isUnbundled?: true;
-  /** Its process gets a larger young generation (`engine_flags.ts`). */
+  /** Whether the process gets a larger young generation (`engine_flags.ts`). */
   readonly needsLargeHeap?: true;
   /** It writes many small files, for which the platform has a direct disk mode. */
   readonly isDiskDirect?: true;
@@ -297,7 +298,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     wave: "late",
     isOptional: true,
   },
-  // Its components talk to each other inside one process, so it has no link to break.
+  // All-in-one components talk to each other inside one process, so there is no link to break.
   "all-in-one": { per: "host", dials: [], address: balancerUrl, wave: "clients" },
 };
 

@@ -1,7 +1,7 @@
 /**
- * What the engine of every process is started with, the CLI's too (deno.json). They must be the same for all: Deno keeps one
- * compiled form of a module, V8 takes it only under the flags that it was made with, and processes that differ would compile
- * their common modules anew at every start, which doubles it.
+ * The V8 flags of every process, the CLI's too (deno.json). They must be the same for all: Deno caches one compiled
+ * form of a module, and V8 accepts it only under the flags that it was made with. Processes that differ would recompile
+ * their common modules at every start, which doubles its time.
  *
  * Half the default young generation, and whole collections when the heap has grown to 2.2 times what lived: much of the garbage
  * is bytes outside the heap, which go only when that is collected (docs/adr/0031).

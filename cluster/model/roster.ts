@@ -10,7 +10,7 @@ export const rosterFormat = 1;
 export const firstMemberPort = 2390;
 
 export interface RosterMember {
-  /** Of its name, `store-3`. It is never used again. */
+  /** The number in the member's name, such as `store-3`. It is never reused. */
   readonly number: number;
   /** For other members. Clients connect to the next port. */
   readonly port: number;
@@ -31,7 +31,7 @@ export interface RosterMachine {
   readonly state: "joining" | "ready" | "leaving";
   /** In ms since 1970: when a join is given up, or when a machine that has left the store is forgotten. */
   readonly deadline?: number;
-  /** Of a joining machine: another one has connected to all its ports. */
+  /** Whether another machine has connected to all ports of this joining one. */
   readonly isReachable?: true;
   /** The cluster was created on it. Its Nodes have no annotation with their machine's address. */
   readonly isFirst?: true;

@@ -4,9 +4,9 @@ export const workerRuntimes = ["process", "hollow", "container", "cri"] as const
 export type WorkerRuntime = typeof workerRuntimes[number];
 
 export interface RuntimeDefinition {
-  /** What it runs, as `doctor` prints it. */
+  /** A description of what the runtime runs, as `doctor` prints it. */
   readonly summary: string;
-  /** Which images it can run. Containers of built-in images alone are plain processes of the host. */
+  /** The images that the runtime can run. With built-in images alone, containers are plain processes of the host. */
   readonly images: "any" | "built-in" | "none";
   /** Where pods get their addresses: on the host's loopback, on the cluster's own bridges, or from the runtime's CNI. */
   readonly podNetwork: "loopback" | "own" | "external";

@@ -14,9 +14,15 @@ export type StoreBug = typeof storeBugs[number];
 
 export type ProxyMode = "nft" | "userspace";
 
-/** What a cluster is: written by `up`, read by every process of it. Everything else is derived (`topology.ts`). */
+/**
+ * The definition of a cluster, which `up` writes and all its processes read. Everything else is derived from it
+ * (`topology.ts`).
+ */
 export interface ClusterSpec extends StoredOptions, RosterFields {
-  /** Of this file's shape. With a roster it is 2, so that versions that know of one control-plane machine refuse it. */
+  /**
+   * The version of the file's format. With a roster it is 2, so that releases that know only one control-plane machine
+   * refuse it.
+   */
   readonly version: 1 | 2;
   readonly name: string;
   /** Random; a store member refuses peers of another cluster. */
@@ -28,13 +34,13 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   /** Stores, apiservers, controller managers and schedulers: this many of each. Odd. */
   readonly controlPlanes: number;
   readonly workers: number;
-  /** Which they are, by the number in their names; absent: from 1 on. */
+  /** The numbers in the workers' names. If this is absent, they count from 1. */
   readonly workerNumbers?: readonly number[];
   /** The Nodes' names of the first workers, from number 1 on; the others are called `worker-NUMBER`. */
   readonly workerNames?: readonly string[];
-  /** Its name for `cluster kind`, which made it. That command sees no other cluster. */
+  /** The cluster's name for `cluster kind`, if that made it. That command sees no other cluster. */
   readonly kindName?: string;
-  /** Its part in a federation, if `federation up` made it. `federation down` deletes no other cluster. */
+  /** The cluster's role in a federation, if `federation up` made it. `federation down` deletes no other cluster. */
   readonly federation?: FederationRole;
   /** How many control planes it began with; absent: as many as it has. */
   readonly firstControlPlanes?: number;
@@ -47,7 +53,7 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly cni?: { readonly configDirectory: string; readonly pluginDirectories: readonly string[] };
   /** The stored name of rootless mode. Read it with {@linkcode isRootless}. */
   readonly enclosed?: boolean;
-  /** What carries connections to Services; absent: `userspace`. */
+  /** The proxy's mode. If this is absent, it is `userspace`. */
   readonly proxyMode?: ProxyMode;
   /** Simulated nodes, all in one process. */
   readonly hollowNodes: number;
@@ -67,11 +73,11 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   /** A real etcd in the place of our own members; absent: ours. */
   readonly store?: ExternalStore;
   /**
-   * Which members the store has, by the number in their names, and the first number that none has ever had; absent: one a
-   * control plane, as in the beginning. A number is never used again: who voted under it has voted.
+   * The numbers in the store members' names, and the first number that was never used. If this is absent, there is one
+   * member for each control plane. A number is never reused, because its member may have voted.
    */
   readonly storeMembers?: { readonly numbers: readonly number[]; readonly next: number };
-  /** What the store's members were told beyond the default. */
+  /** The store options that differ from the default. */
   readonly storeOptions?: StoreOptions;
   /** Test-only: the store is wrong in this way. Set when the cluster is made, never afterwards. */
   readonly bug?: StoreBug;
@@ -79,19 +85,19 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly losesPageCache?: boolean;
   /** Only the store's members run: for experiments on the store alone. */
   readonly storeOnly?: boolean;
-  /** What the apiservers were told beyond the default. */
+  /** The apiserver options that differ from the default. */
   readonly apiServer?: ApiServerOptions;
   /** The EncryptionConfiguration of the latest rotation on several machines, which only control planes can decrypt. */
   readonly encryptionKeys?: { readonly generation: number; readonly sealed: string };
   /** Absent: none. Null: it was ended, which other machines must learn. */
   readonly backupSchedule?: BackupSchedule | null;
-  /** What the schedulers were told; absent: the default profile alone. */
+  /** The schedulers' profiles. If this is absent, there is only the default one. */
   readonly schedulerProfiles?: readonly ProfileSettings[];
-  /** Of a million requests so many begin a trace; absent: none does by itself. */
+  /** The number of requests in a million that begin a trace. If this is absent, none does. */
   readonly traceSamplingPerMillion?: number;
-  /** Of the cluster's own registry on 127.0.0.1; absent: it has none. */
+  /** The port of the cluster's own registry on 127.0.0.1, if it has one. */
   readonly registryPort?: number;
-  /** Of this machine, to the nodes'. */
+  /** The mappings from this machine's ports to the nodes'. */
   readonly ports?: readonly PortMapping[];
   /** The balancer's port on 127.0.0.1: the one address in the kubeconfig. */
   readonly port: number;
@@ -172,7 +178,7 @@ function fieldsWhere(from: object, isWanted: (field: string) => boolean): object
   return Object.fromEntries(Object.entries(from).filter(([field]) => isWanted(field)));
 }
 
-/** What may be published of a spec. */
+/** Returns the part of a spec that may be published. */
 export function settingsOf(spec: ClusterSettings): ClusterSettings {
   return fieldsWhere(spec, (field) => sharedFields.some((each) => each === field)) as ClusterSettings;
 }
@@ -228,7 +234,7 @@ export interface PortMapping {
 export interface ExternalStore {
   /** `tcp:host:port` */
   readonly endpoints: readonly string[];
-  /** Its authority's, and the client's certificate and key, are in `pki/`. False: without TLS. */
+  /** Whether the store uses TLS. The CA certificate and the client's certificate and key are then in `pki/`. */
   readonly tls: boolean;
   readonly clientCertificate: boolean;
 }

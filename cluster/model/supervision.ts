@@ -27,7 +27,7 @@ export function standbyPatienceMs(othersTookMs: number): number {
   return Math.max(5_000, othersTookMs);
 }
 
-/** What a component says about itself. */
+/** A component's report of its own state. */
 export interface Report {
   readonly ready: boolean;
   /** `leader`, `follower`, `standby`, or "" for kinds without an election. */
@@ -37,7 +37,7 @@ export interface Report {
 
 const noReport: Report = { ready: false, role: "", detail: "" };
 
-/** What the supervisor knows about one instance and its successive processes. */
+/** The supervisor's state of one instance and its successive processes. */
 export interface InstanceState {
   readonly instance: Instance;
   /** Null while no process runs. */
@@ -45,7 +45,7 @@ export interface InstanceState {
   /** The previous supervisor started the process. */
   isInherited: boolean;
   report: Report;
-  /** Its exit is wanted, and is not followed by a restart. */
+  /** Whether the process is being stopped, so that its exit is not followed by a restart. */
   isStopping: boolean;
   restarts: number;
   consecutiveFailures: number;
@@ -175,7 +175,7 @@ function waveOf({ instance }: InstanceState): number {
   return startWaves.indexOf(components[instance.kind].wave);
 }
 
-/** What to start and what to stop, so that the instances are the wanted ones. The others keep their processes. */
+/** Returns the instances to start and to stop, so that exactly the wanted ones run. The others keep their processes. */
 export function reconcile(
   all: readonly InstanceState[],
   wanted: readonly Instance[],

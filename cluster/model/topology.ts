@@ -186,7 +186,7 @@ function isEnabled(spec: ClusterSpec, kind: ComponentKind): boolean {
   if (spec.isRemoved) return false;
   if (isWorkerOnly(spec) && per !== "machine" && per !== "worker") return false;
   if (spec.joined !== undefined && per === "cluster") return false;
-  // Its kubelets would register again the Nodes that are being deleted.
+  // The kubelets of a leaving machine would register again the Nodes that are being deleted.
   if (ownMachine(spec)?.state === "leaving" && (per === "worker" || per === "cluster")) return false;
   if (spec.storeOnly === true && !isRaftMember) return false;
   return isEnabled?.(spec) ?? true;

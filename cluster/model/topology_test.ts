@@ -53,7 +53,7 @@ Deno.test("processesOf() has a store process and an etcd gateway for each member
   assert.deepEqual(named("etcd"), ["etcd-0", "etcd-2", "etcd-4"]);
   assert.deepEqual(named("apiserver"), ["apiserver-0", "apiserver-1", "apiserver-2"]);
   assert.equal(listenerLookup(spec())("unix:run/store-4.peer.sock"), "store-4");
-  // Whose own member has gone asks the next one first.
+  // An apiserver whose own member has gone asks the next one first.
   const sockets = [2, 4, 0].map((number) => `unix:run/store-${number}.sock`);
   assert.deepEqual(storeClientAddresses(grown, 1), sockets);
   assert.deepEqual([0, 2, 4].map((number) => etcdServerIdentity(grown, number)), [

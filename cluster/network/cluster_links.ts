@@ -88,7 +88,7 @@ export class ClusterLinks {
   }
 }
 
-/** Of the directory of the relay that leads to this cluster. A cluster that is created again has another. */
+/** Returns the directory name of the relay that leads to this cluster. A cluster that is created again gets another. */
 function relayName({ clusterId }: ClusterSpec): string {
   return clusterId.slice(0, 8);
 }

@@ -1,4 +1,7 @@
-/** What a federation's hub does on its machine: it serves its load balancers, and tells local members of one another. */
+/**
+ * This module is the network side of a federation's hub: it serves the hub's load balancers, and tells local members of
+ * one another.
+ */
 import { hasCondition } from "../../api/conditions.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { isDeleted } from "../../api/meta.ts";

@@ -1,4 +1,4 @@
-/** Which clusters of this home may reach one another's pods: those that one hub lists as its members. */
+/** This module finds the clusters of this home that may reach one another's pods: the members of one hub. */
 import { items, record, text, tryParseJson } from "../../base/json.ts";
 import { dataDirectory, layout, readTextIfPresent } from "../home.ts";
 import { clusterCidr, serviceCidr } from "../model/addresses.ts";

@@ -48,7 +48,10 @@ export async function workerNetworkOf(
   return createPodNetwork(config, { launcher, disk: platform.disk });
 }
 
-/** What everybody says who makes the cluster's rules: each replaces what another has made. */
+/**
+ * Returns the network configuration of the cluster. Every process that writes its rules must use the same, because each
+ * replaces the others' rules.
+ */
 function sharedBy(spec: ClusterSpec): ClusterNetworkConfig {
   const relay = relayOf(spec);
   return {

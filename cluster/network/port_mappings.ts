@@ -46,7 +46,7 @@ function whyNot(hostname: string, port: number): string | null {
   }
 }
 
-/** Those that another program has taken while the cluster was stopped, a sentence each. */
+/** Returns a sentence for each port mapping whose port another program took while the cluster was stopped. */
 export function lostMappings({ ports = [] }: ClusterSpec): string[] {
   return ports.filter(({ listenAddress, hostPort }) => !isFree(listenAddress, hostPort))
     .map(({ listenAddress, hostPort }) =>

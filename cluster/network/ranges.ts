@@ -23,7 +23,7 @@ const reserved: Readonly<Record<string, string>> = {
   "224.0.0.0/3": "is for multicast",
 };
 
-/** Those fields alone, where they are set. */
+/** Returns only the range fields, and only those that are set. */
 export function rangesOf({ podCidr, serviceCidr }: Ranges): Ranges {
   return { ...podCidr === undefined ? {} : { podCidr }, ...serviceCidr === undefined ? {} : { serviceCidr } };
 }
@@ -61,9 +61,9 @@ function checkRange(flag: string, text: string, [least, most]: readonly [number,
 }
 
 export interface RangePlan {
-  /** What keeps a new cluster from having this slice; null: nothing. */
+  /** Returns why a new cluster cannot have this slice, or null if it can. */
   otherUse(slice: number): string | null;
-  /** What the spec must say for the slice that was claimed. */
+  /** Returns the spec's ranges for the slice that was claimed. */
   rangesFor(slice: number): Ranges;
 }
 
@@ -100,7 +100,7 @@ export function planRanges(request: RangeRequest, { used, slices, isRootless }: 
   const taken = [...used, ...Object.values(services)];
   if (slices.some((slice) => avoiding(taken).otherUse(slice) === null)) return avoiding(taken);
   const spare = sparePodCidrs.filter((range) => !taken.some((each) => overlap(each, range)));
-  // By the slice, which is unique on the machine, so that clusters made at the same time differ.
+  // The slice selects the range. It is unique on the machine, so clusters that are created at the same time differ.
   if (spare.length > 0) return fixed((slice) => spare[(slice - (slices[0] ?? 0)) % spare.length]);
   return avoiding(isRootless ? Object.values(services) : taken);
 }

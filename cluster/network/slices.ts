@@ -7,8 +7,8 @@ import { isFree } from "./taken_addresses.ts";
 import { homeDirectory, readTextIfPresent, withLock, writeTextAtomic } from "../home.ts";
 
 /**
- * Which cluster owns which 127.x.0.0/16, and 10.x.0.0/16 where its pods have a network of their own. Kept beside the clusters under a lock, so that two `up`s at once, and two
- * clusters side by side, never share an address.
+ * The register says which cluster owns which 127.x.0.0/16, and 10.x.0.0/16 if it has a pod network. It is kept beside
+ * the clusters under a lock, so that concurrent `up`s and neighbouring clusters never share an address.
  */
 type Register = Record<string, number>;
 
@@ -40,7 +40,7 @@ async function readRegister(): Promise<Register> {
   return register;
 }
 
-/** What a register that cannot be read must have said: each cluster knows its own slice. */
+/** Rebuilds an unreadable register from the clusters' specs, each of which has its slice. */
 async function registerBySpecs(): Promise<Register> {
   const register: Register = Object.create(null);
   for await (const { name, isDirectory } of Deno.readDir(homeDirectory())) {

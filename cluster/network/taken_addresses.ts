@@ -7,8 +7,8 @@ import type { ClusterSpec } from "../model/spec.ts";
 const portMax = 65_535;
 
 /**
- * What a stopped cluster is to be started with where another program has taken the API's port meanwhile: the next free one.
- * Whoever uses the cluster finds it by its kubeconfig.
+ * Returns the spec to start a stopped cluster with. If another program has taken the API's port meanwhile, it has the
+ * next free one, which users find through the kubeconfig.
  * @throws CliError for an address that cannot be given up
  */
 export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {

@@ -1,4 +1,4 @@
-/** What `import "sauropod"` gives a Node program: `mod.ts`, with clusters run by a child process. */
+/** This module is `import "sauropod"` for a Node program: `mod.ts`, with clusters run by a child process. */
 import { startClusterInChild, startEnvtest } from "./child_cluster.ts";
 
 export * as resources from "../../api/resources.ts";

@@ -26,7 +26,7 @@ function askedOfNpx(project: string): string | undefined {
 
 function isOnPath(directory: string, path: string): boolean {
   return path.split(delimiter).some((each) => {
-    // What npm puts on the PATH of its scripts is on nobody else's.
+    // Directories that npm adds to the PATH of its scripts are not on the user's PATH.
     if (each === "" || each.includes("node_modules")) return false;
     try {
       return realpathSync(join(each, "sauropod")).startsWith(directory);

@@ -16,7 +16,7 @@ export interface CertificateAuthority extends KeyPair {
 }
 
 export interface LeafRequest extends Omit<CertificateDefinition, "file" | "authority"> {
-  /** What it takes the place of: its key stays. */
+  /** The pair that the new certificate replaces. The key is kept. */
   readonly replaces?: KeyPair;
 }
 

@@ -42,7 +42,7 @@ export function localCloud(cloud: CloudSpec, deps: LocalCloudDeps): CloudProvide
   };
 }
 
-/** By the same steps, and under the same lock, as `cluster node add` and `remove`. */
+/** Returns a pool that scales by the same steps, and under the same lock, as `cluster node add` and `remove`. */
 function workerPool(describe: (number: number) => Instance, deps: LocalCloudDeps): Omit<Pool, "min" | "max"> {
   const { readSpec, client, platform } = deps;
   const { name } = readSpec();

@@ -118,7 +118,9 @@ function isNeeded(spec: ClusterSpec, members: readonly Member[], from: string | 
   });
 }
 
-/** By Raft's order of logs: of a majority's logs the most recent has every acknowledged write. */
+/**
+ * Chooses the member with the most recent log in Raft's order. Among a majority, that one has every acknowledged write.
+ */
 function chooseSurvivor(spec: ClusterSpec, members: readonly Member[], from: string | undefined): string {
   const asked = members.filter(({ name }) => from === undefined || name === from);
   const [best] = asked.flatMap(({ name, last }) => last === null ? [] : [{ name, ...last }])

@@ -71,8 +71,9 @@ export async function replaceComponents(
 }
 
 /**
- * What is broken first: nothing is lost with it, and the next one may be all that is left of its kind. Then servers before
- * their clients, as Kubernetes's skew policy wants and as they are listed; of each kind the leader last, to elect only once.
+ * Sorts components for an upgrade. Broken ones come first: restarting them loses nothing, and a healthy one may be the
+ * last of its kind. Servers precede their clients, as Kubernetes's skew policy requires, and each kind's leader is
+ * last, so that there is only one election.
  */
 export function inUpgradeOrder<T extends Pick<ComponentStatus, "kind" | "role" | "ready">>(
   components: readonly T[],
@@ -118,7 +119,7 @@ async function replaceSupervisor({ spec, platform, directory }: Reshaping): Prom
   return components;
 }
 
-/** Their images are parts of this program. As `kubectl rollout restart`; nobody waits. */
+/** Restarts the add-ons, whose images are part of this program, as `kubectl rollout restart` does. It does not wait. */
 async function rollAddOns({ client, platform, tell }: Reshaping): Promise<void> {
   const namespace = "kube-system";
   const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };

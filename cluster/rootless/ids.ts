@@ -26,7 +26,7 @@ export type FoundIds =
 
 /** The kernel takes 340 ranges. */
 const maxRanges = 300;
-/** What an image may name, and what distributions give each user. */
+/** This many IDs cover what images use, and distributions give each user as many. */
 export const usualCount = 65_536;
 /** Where distributions begin: SUB_UID_MIN of login.defs(5). */
 const firstSubordinateId = 100_000;

@@ -55,7 +55,7 @@ function logOf(name: string): string {
   return `${dataDirectory(name)}/${layout.logs}/way-out.log`;
 }
 
-/** Those that are installed, the preferred one first. */
+/** Returns the installed programs for user-mode networking, the preferred one first. */
 async function findPrograms(): Promise<string[]> {
   const found = await Promise.all(
     Object.keys(programs).map(async (each) => await findOnPath(each) === null ? [] : each),

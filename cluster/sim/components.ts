@@ -18,14 +18,14 @@ import { connectMembers, startStoreInstance } from "../wiring/store.ts";
 /** A component that was started. */
 export interface Running {
   readonly component: Component;
-  /** Of a store member. */
+  /** The store member, if the component is one. */
   readonly member?: Member;
   /** Absent for what reports its role to the supervisor, or has none. */
   readonly leads?: () => boolean;
 }
 
 export interface SimSettings {
-  /** Of every node. */
+  /** The capacity of every node. */
   readonly capacity: Readonly<Record<string, string>>;
   /** Signatures end in an order that no seed decides, so by default a request for a token gets an error. */
   readonly tokenKeys?: Parameters<typeof apiServerConfig>[1] | undefined;

@@ -110,7 +110,10 @@ export class Fleet {
     }
   }
 
-  /** What `join` does once it has its certificate: it registers a Node, is given a pod range, and starts its components. */
+  /**
+   * Simulates `join` after it has its certificate: the machine registers a Node, gets a pod range, and starts its
+   * components.
+   */
   join(node: string): Promise<void> {
     return this.reshape(async (reshaping) => {
       const { platform } = this.#site;

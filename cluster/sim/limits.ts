@@ -9,5 +9,5 @@ export const lookMs = 50;
 /** Virtual milliseconds that scaling, a join or an upgrade may take. */
 export const changeLimitMs = 600_000;
 export const maxSimWorkers = 200;
-/** Of a simulated node. */
+/** The default capacity of a simulated node. */
 export const defaultCapacity: Readonly<Record<string, string>> = { cpu: "4", memory: "8Gi", pods: "110" };

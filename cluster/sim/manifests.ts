@@ -3,7 +3,7 @@ import { type ResourceInfo, resources } from "../../api/resources.ts";
 import { textOfFile } from "../../base/text_file.ts";
 import { objectsOfText } from "../manifest_text.ts";
 
-/** What can be applied: objects, or the path of a YAML file with any number of documents. */
+/** Objects to apply, or the path of a YAML file with any number of documents. */
 export type Manifest = string | KubeObject | readonly KubeObject[];
 
 function isList(manifest: KubeObject | readonly KubeObject[]): manifest is readonly KubeObject[] {

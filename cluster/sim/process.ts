@@ -14,7 +14,7 @@ export type SimKind = "store" | "apiserver" | "controller-manager" | "scheduler"
 export interface SimMachine {
   readonly name: string;
   readonly kind: SimKind;
-  /** Its process is there; it may still be starting. */
+  /** Whether the process exists. It may still be starting. */
   readonly running: boolean;
   readonly ready: boolean;
   readonly leads: boolean;
@@ -22,7 +22,7 @@ export interface SimMachine {
   readonly starts: number;
 }
 
-/** What a process needs of the machine that it belongs to. */
+/** The interface that a simulated process needs from its machine. */
 export interface ProcessOwner {
   start(instance: Instance, platform: Platform, reportRole: InstanceContext["reportRole"]): Promise<Running>;
   readonly pool: Pick<InstancePool, "report" | "exited">;

@@ -33,7 +33,7 @@ function membersAvailable({ metadata, spec, status }: StatefulSet): boolean {
     counts.every((count = 0) => count === (spec?.replicas ?? 1));
 }
 
-/** What "ready" means, by resource. The object's own kind was asked for by its path. */
+/** The readiness check of each resource. The path of the request has already fixed the object's kind. */
 const checks: Readonly<Record<string, (object: KubeObject) => boolean>> = {
   daemonsets: (object) => daemonsRun(object as DaemonSet),
   deployments: (object) => rolledOut(object as Deployment),

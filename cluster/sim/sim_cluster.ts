@@ -40,7 +40,7 @@ export interface SimOptions {
   readonly workers?: number;
   /** Default "fast", as in a live cluster. */
   readonly timers?: TimerProfile;
-  /** Of every node; default 4 CPUs, 8 GiB, 110 pods. */
+  /** The capacity of every node. The default is 4 CPUs, 8 GiB and 110 pods. */
   readonly capacity?: Readonly<Record<string, string>>;
   /** The components' log lines, with virtual time. */
   readonly onLog?: (line: string) => void;

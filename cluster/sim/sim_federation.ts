@@ -15,7 +15,7 @@ import { type SimCluster, type SimOptions, Simulation } from "./sim_cluster.ts";
 export interface SimFederationOptions extends Pick<SimOptions, "seed" | "onLog" | "logLevel"> {
   /** They are called member1, member2 and so on, in zones zone1, zone2 and so on. Default 3. */
   readonly members?: number;
-  /** By cluster, "hub" among them. Default 1. */
+  /** The number of control planes by cluster name, "hub" among them. The default is 1. */
   readonly controlPlanes?: Readonly<Record<string, number>>;
   /** Members without nodes and with hardly a controller. They store objects but run nothing, and cost little. */
   readonly isNodeless?: boolean;

@@ -19,7 +19,7 @@ import type { InstanceContext } from "../wiring/context.ts";
 import { type Running, type SimSettings, simulatedKinds } from "./components.ts";
 import { SimProcess } from "./process.ts";
 
-/** What all machines of a simulated cluster share. */
+/** The state that all machines of a simulated cluster share. */
 export interface SimSite extends SimSettings {
   readonly world: World;
   readonly authority: SimAuthority;

@@ -16,22 +16,22 @@ export interface ComponentStatus {
   readonly address: string;
   /** `leader`, `follower`, `standby`, or "" for kinds that elect none. */
   readonly role: string;
-  /** What the component says of itself, for people: `term 2, commit 1042`. */
+  /** The component's own description of its state, for people: `term 2, commit 1042`. */
   readonly detail: string;
   readonly ready: boolean;
   readonly state: ComponentState;
   readonly restarts: number;
   /** From the first start to the first ready. */
   readonly readyAfterMs: number | null;
-  /** Its process is from before the last upgrade. */
+  /** Whether the process dates from before the last upgrade. */
   readonly inherited?: true;
   /** A standby of a cluster that has just become ready without it: it will be ready in a moment. */
   readonly imminent?: true;
-  /** Its memory has grown far beyond what the cluster's data explains. */
+  /** This is set when the component's memory has grown far beyond what the cluster's data explains. */
   readonly memoryGrowth?: MemoryGrowth;
 }
 
-/** What travels over the supervisor's socket, as JSON frames. */
+/** A request on the supervisor's socket. Requests travel as JSON frames. */
 export type ControlRequest =
   /**
    * With `whileReady`, the response is held back for a short time while exactly so many components are ready. The supervisor

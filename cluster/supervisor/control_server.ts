@@ -9,7 +9,7 @@ import { ownVersions } from "./versions.ts";
 
 const connectionsMax = 1_024;
 
-/** What the requests on the control socket act on. */
+/** The parts of the supervisor that control requests act on. */
 export interface ControlTarget {
   readonly host: ProcessHost;
   readonly faults: FaultPublisher;

@@ -1,7 +1,7 @@
 import { kubernetesVersion } from "../../api/version.ts";
 import { programFile } from "../../platform/program/mod.ts";
 
-/** What a process of this product is, and runs on. */
+/** The versions of this product and of what it runs on. */
 export interface Versions {
   readonly sauropod: string;
   readonly kubernetes: string;

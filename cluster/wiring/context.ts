@@ -4,8 +4,8 @@ import type { ClusterTimers } from "../model/timers.ts";
 import type { Instance } from "../model/topology.ts";
 
 /**
- * What a host gives to an instance that it starts: a process of its own, the all-in-one process, or the simulator.
- * The modules of this folder turn it into a running component, with no effect that does not go through the platform.
+ * The context of an instance, from the host that starts it: a process of its own, the all-in-one process, or the
+ * simulator. The modules of this folder turn it into a running component, with every effect going through the platform.
  */
 export interface InstanceContext {
   readonly spec: ClusterSpec;

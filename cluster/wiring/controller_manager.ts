@@ -23,7 +23,8 @@ export function startControllerManagerInstance(
   const clientOver = (transport: Transport) => componentClient("controller-manager", transport);
   const electionClient = clientOver(electionTransport(context, tls));
   const transport = apiTransport(context, { tls });
-  // What is decided together leaves together, but waits for no earlier batch: a slow webhook would hold up everything.
+  // Writes that are decided together are sent as one batch. A batch does not wait for earlier ones, since a slow
+  // webhook would then hold up everything.
   const client = clientOver(createBatchingTransport(transport, Infinity));
   const eventClient = clientOver(createBatchingTransport(transport));
   const manager = startControllerManager({

@@ -36,7 +36,7 @@ export function startFederationInstance(context: InstanceContext): Component & {
     ...timers.leaderElection,
     onStartedLeading(leadership) {
       reportRole("leader");
-      // What the previous term still has under way ends first.
+      // A new term starts only after the previous term's work has ended.
       term = term.then(() => lead(leadership));
     },
     onStoppedLeading: () => reportRole("standby"),
