@@ -58,7 +58,7 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
   const deadline = clock.monotonic() + waitMs;
   for (const object of objects) {
     for (let lack; (lack = await firstLack([object], client)) !== null; await timers.sleep(pollMs)) {
-      // What a `disable` just deleted may have taken until now to go, as a claim does.
+      // An object that a recent `disable` deleted may only now have gone, as a claim does, so it is applied again.
       if (await find(object, client) === null) await applyAddOns({ ...spec, addOns: [name] }, client);
       if (clock.monotonic() < deadline) continue;
       throw notReadyError(`${name} is enabled but not ready: ${lack}`, {
@@ -70,7 +70,7 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
 }
 
 export async function disableAddOn(spec: ClusterSpec, name: AddOn): Promise<void> {
-  // What bears its names then is somebody else's, such as a CoreDNS.
+  // While the add-on is not enabled, objects with its names are somebody else's, such as a CoreDNS.
   if (!spec.addOns?.includes(name)) return ok(`${name} is not enabled`);
   const client = await runningApi(spec);
   for (const wanted of (await objectsOf(name, spec, client)).toReversed()) {
@@ -112,7 +112,7 @@ function nullIfNotFound(error: unknown): null {
   throw error;
 }
 
-/** What keeps an add-on from working, in words; null: nothing. */
+/** Returns in words why an add-on does not work yet, or null if it does. */
 async function firstLack(objects: readonly Manifest[], client: RestClient): Promise<string | null> {
   for (const wanted of objects) {
     const lack = lackOf(await find(wanted, client));

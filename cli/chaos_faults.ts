@@ -9,7 +9,7 @@ import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { note, ok } from "./output.ts";
 import { definitionOf } from "../cluster/model/components.ts";
 
-/** Who broke it: `heal` takes away these and everyone else's. */
+/** The owner of faults that the command line sets. `heal` removes these and all others. */
 const owner = "user";
 
 export interface LinkFaultOptions {
@@ -51,7 +51,10 @@ export async function chaosHeal(spec: ClusterSpec): Promise<void> {
   if (before.disks.length > 0 && spec.store === undefined) await endNoSpace(spec, platform);
 }
 
-/** Whoever frees disk space ends the alarm. A store that cannot be asked keeps it: `etcdctl alarm disarm` does the same later. */
+/**
+ * Clears the store's NOSPACE alarm after disk space was freed. If the store cannot be reached the alarm stays, and
+ * `etcdctl alarm disarm` clears it later.
+ */
 async function endNoSpace(spec: ClusterSpec, platform: Platform): Promise<void> {
   // Loaded here: no other command of these has need of the store's client.
   const [{ withStore }, { StoreError }] = await Promise.all([

@@ -27,7 +27,7 @@ export interface ChaosRunOptions {
   readonly repeat: number;
   readonly rate: number;
   readonly seed: number | undefined;
-  /** Of the temporary cluster, when there is none to break. */
+  /** The timers of the temporary cluster that is made when none is running. */
   readonly timers: TimerProfile;
   /** Through the API, as users do, or the store's own protocol, as apiservers do. */
   readonly on: "api" | "store";
@@ -38,7 +38,7 @@ export interface ChaosRunOptions {
   readonly report: string | undefined;
   /** Where the JSON report goes besides. */
   readonly json: string | undefined;
-  /** Whose store is put through the same. */
+  /** A peer store that is put through the same experiment. */
   readonly against: "etcd" | undefined;
 }
 

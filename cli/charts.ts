@@ -1,4 +1,4 @@
-/** What `cluster top` draws with. */
+/** The width of a bar in `cluster top`, in terminal cells. */
 
 const barCells = 10;
 const heights = "▁▂▃▄▅▆▇█";

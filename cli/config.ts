@@ -13,7 +13,7 @@ import { note, print } from "./output.ts";
 
 /** `cluster up -f` and `cluster config`: what a cluster is to be, and who says so. */
 
-/** What the flags, the environment and the file come to together. */
+/** Merges the flags, the environment and the configuration file. */
 export async function configured(
   fields: Flags,
   given: Readonly<Record<string, unknown>>,
@@ -73,7 +73,7 @@ async function readRecord(name: string): Promise<ConfigurationRecord> {
   return text === null ? emptyRecord : decodeRecord(text);
 }
 
-/** What can differ from what was asked for: it was left open, or something has changed it since. */
+/** Returns the settings that can differ from what `up` was given, because they were left open or have changed since. */
 function factsOf(spec: ClusterSpec): Record<string, unknown> {
   const { name, controlPlanes, workers, hollowNodes, runtime, timers, port, registryPort, addOns } = spec;
   const addons = addOns ?? ["none"];

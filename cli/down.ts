@@ -41,7 +41,7 @@ export async function stop(spec: ClusterSpec): Promise<void> {
   ok(`stopped ${spec.name}; deno task cluster start --name ${spec.name} resumes it`);
 }
 
-/** What `list -o json` prints; scripts rely on this shape. */
+/** The output of `list -o json`. Scripts rely on this shape. */
 interface ListedCluster {
   readonly name: string;
   readonly state: "Ready" | "NotReady" | "Stopped";

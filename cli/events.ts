@@ -21,7 +21,7 @@ export interface EventsOptions {
 
 const apiTimeoutMs = 2_000;
 const lookMs = 250;
-/** Of a picture where nobody says how wide the terminal is. */
+/** The width of the timeline when the terminal's is unknown. */
 const usualColumns = 100;
 
 /** `cluster events`: the logs of all components and the API's Events, in the order in which it all happened. */
@@ -48,7 +48,7 @@ export async function events(spec: ClusterSpec, options: EventsOptions): Promise
 
 function show(happened: readonly TimelineEvent[], { output, timeline, watch }: EventsOptions): void {
   if (output === "json") {
-    // What has no end is a line each.
+    // A watch never ends, so it prints one JSON object a line instead of an array.
     if (watch) return happened.forEach((each) => print(JSON.stringify(asJson(each))));
     return print(JSON.stringify(happened.map(asJson), null, 2));
   }

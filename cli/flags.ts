@@ -4,7 +4,7 @@ import type { StoreRequest } from "../cluster/components/store_options.ts";
 import type { Flag, Flags } from "../cluster/flag_types.ts";
 import { duration, objectName, path } from "../cluster/value_types.ts";
 
-/** What several verbs take: values in the words that people write, and flags of one meaning. */
+/** The flags that several verbs share. */
 
 export const nameFlag = {
   value: "<name>",
@@ -78,7 +78,7 @@ export function withVariables<const F extends Flags>(flags: F): F {
   return Object.fromEntries(entries); // The types of the flags stay: none speaks of the variable.
 }
 
-/** What {@linkcode storeFlags} were given. */
+/** Picks the values of {@linkcode storeFlags} from the parsed flags. */
 export function storeRequest(given: StoreRequest): StoreRequest {
   const { autoCompactionMode, autoCompactionRetention, quotaBackendBytes, corruptCheckTime } = given;
   return { autoCompactionMode, autoCompactionRetention, quotaBackendBytes, corruptCheckTime };

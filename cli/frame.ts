@@ -60,7 +60,7 @@ function declare(command: Command, verb: Verb, run: Verb["run"]): void {
   });
 }
 
-/** What an action is handed when no flag is given. @throws CliError for a variable that is no good */
+/** Returns the values that an action gets when no flag is given. @throws CliError for a variable that is no good */
 export function defaultsOf(flags: Flags): { readonly given: Record<string, unknown>; readonly sources: Sources } {
   const given = Object.fromEntries(
     Object.entries(flags).map(([name, flag]) => [name, flag.value === undefined ? false : flag.default]),
@@ -124,7 +124,7 @@ function positionalOf(name: string, { help, choices, parse, optional, many }: Ar
   if (choices !== undefined) positional.choices(choices);
   if (choices === undefined && parse === undefined) return positional;
   const read = (text: string) => readValue({ value: name, ...omitUndefined({ choices, parse }) }, text);
-  // Of several each is read by itself, after those before it.
+  // A repeated argument is parsed one value at a time, and appended to the earlier ones.
   return positional.argParser((text: string, before: unknown) =>
     told(() => many === true ? [...Array.isArray(before) ? before : [], read(text)] : read(text))
   );

@@ -10,7 +10,7 @@ import { ok, print, progressLine, table } from "./output.ts";
 
 type Output = "text" | "json";
 
-/** What a user can act on is a sentence, not a stack. */
+/** Runs `work` on the image store, and turns errors that a user can act on into messages without a stack. */
 export async function withImages<T>(work: (store: ImageStore & ImageMaker) => Promise<T>): Promise<T> {
   await ensureHome();
   try {

@@ -49,7 +49,7 @@ export async function searchLogs(spec: ClusterSpec, options: LogSearch): Promise
   newest.reverse().forEach(show);
   if (newest.length === 0 && !options.follow) note("No lines match");
 
-  // By arrival, not by time: a collector that was away brings old lines.
+  // The log is followed by arrival, not by time, because a collector that was down delivers old lines.
   for (let isAway = false; options.follow;) {
     try {
       const until = last + followWindow;

@@ -2,7 +2,7 @@ import { dashed } from "../base/values/mod.ts";
 import type { Flag } from "../cluster/flag_types.ts";
 import type { Argument, Verb, VerbGroup } from "./verb.ts";
 
-/** What the page says beside the verbs. */
+/** The parts of the man page that do not come from the verbs. */
 export interface ManualWords {
   readonly name: string;
   readonly summary: string;

@@ -1,7 +1,7 @@
 import { workerRuntimes } from "../cluster/model/runtimes.ts";
 import type { ManualWords } from "./man.ts";
 
-/** What the manual page says that no verb does. */
+/** The hand-written text of the man page. */
 export const manualWords: Omit<ManualWords, "version"> = {
   name: "sauropod",
   summary: "a highly available Kubernetes-compatible cluster on this machine",

@@ -1,6 +1,6 @@
 import { isCompiled } from "../platform/program/mod.ts";
 
-/** What the npm package's launcher says of how it was started. */
+/** The npm package's launcher sets this variable to the command by which it was started. */
 export const commandVariable = "SAUROPOD_COMMAND";
 
 /** Messages name the CLI as one calls it in a checkout with Deno installed. */

@@ -25,7 +25,7 @@ import { up, type UpOptions } from "./up.ts";
 
 type Output = "text" | "json";
 
-/** Whose cluster IPs a snapshot has, as it is written into the file. */
+/** Returns the note in a snapshot that says which range its cluster IPs are from. */
 function addressNote(spec: ClusterSpec): string {
   return hasPodNetwork(spec) ? `services ${serviceCidr(spec)}` : `slice ${spec.slice}`;
 }
@@ -126,7 +126,7 @@ function json(file: string, summary: BackupSummary): string {
   return JSON.stringify({ file, clusterId, revision, savedAt, keys: pairs, leases, fileBytes }, null, 2);
 }
 
-/** What a user can act on is a sentence, not a stack. */
+/** Runs `work`, and turns errors that a user can act on into messages without a stack. */
 export async function told<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();

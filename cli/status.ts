@@ -29,7 +29,7 @@ export interface EtcdTls {
   readonly keyFile: string;
 }
 
-/** What `status -o json` prints; scripts rely on this shape. */
+/** The output of `status -o json`. Scripts rely on this shape. */
 export interface ClusterStatus {
   readonly name: string;
   readonly kubeconfig: string;
@@ -43,7 +43,7 @@ export interface ClusterStatus {
   readonly metrics: readonly { readonly component: string; readonly url: string }[];
   /** The machines with control planes; only on those of a cluster that has been opened to several. */
   readonly machines?: readonly MachineRow[];
-  /** What has changed on the host, each with its cure; absent if nothing has. */
+  /** Changes of the host that affect the cluster, each with its remedy. It is absent if there are none. */
   readonly problems?: readonly HostProblem[];
   /** Only where this machine saves backups on a schedule. */
   readonly backups?: ScheduledBackups;

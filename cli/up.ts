@@ -23,7 +23,7 @@ export interface UpOptions extends UpRequest {
   /** As in {@linkcode BringUpOptions}. Not for restored data, whose Leases may name a standby. */
   readonly defersStandbys?: boolean;
   readonly seed?: (spec: ClusterSpec) => Promise<void>;
-  /** What a configuration says beside flags. */
+  /** The settings of a configuration file that have no flags. */
   readonly extras?: ClusterExtras;
 }
 
@@ -32,7 +32,7 @@ export async function up(options: UpOptions): Promise<void> {
   const startedAt = performance.now();
   const platform = toolPlatform();
   const { nodes, ports, images, manifests } = options.extras ?? noExtras;
-  // What is wrong with files is told before anything is made.
+  // Files are read first, so that a mistake in one is reported before anything is created.
   const objects = await readManifests(manifests);
   if (await readSpec(checkName(options.name)) === null) await fetchImages(images);
   const interrupt = undoOnInterrupt(options.retain, "Interrupted: removing the cluster");

@@ -6,8 +6,8 @@ import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
 
 /**
- * What a verb of the CLI is: data, from which parsing, help and completion follow (`frame.ts`), and an action. The file of
- * a verb imports nothing heavy; what its action needs is imported when it runs, so that no verb waits for another's code.
+ * A verb of the CLI: a definition, from which `frame.ts` derives parsing, help and completion, and an action. A verb's
+ * file imports its action only when it runs, so that no verb waits for another's code to load.
  */
 export interface Verb {
   readonly name: string;
@@ -18,9 +18,9 @@ export interface Verb {
   readonly takes: Arguments;
   /** Whole command lines. */
   readonly examples: readonly string[];
-  /** What help ends with. */
+  /** The text at the end of the verb's help. */
   readonly notes: string | undefined;
-  /** What follows the first argument belongs to another program. */
+  /** Whether everything after the first argument is passed to another program. */
   readonly passesThrough: boolean;
   run(given: Readonly<Record<string, unknown>>, sources: Sources): Promise<ExitStatus>;
 }
@@ -58,7 +58,7 @@ type FlagValue<F> = F extends { value: string }
 type ArgumentValue<A> = A extends { many: true } ? readonly string[]
   : Parsed<A> | (A extends { optional: true } ? undefined : never);
 
-/** What the action is handed: a value for each flag and argument. */
+/** The action's parameter: a value for each flag and argument. */
 export type Given<F, A> =
   & { readonly [Name in keyof F]: FlagValue<F[Name]> }
   & { readonly [Name in keyof A]: ArgumentValue<A[Name]> };

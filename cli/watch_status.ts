@@ -51,8 +51,8 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
 }
 
 /**
- * What a person asks first. A member's lag is how many entries it has yet to apply of those that any member knows to be
- * committed; the members are asked one after the other, so under load a healthy one shows a few.
+ * Returns the summary above the table. A member's lag is the number of entries that some member knows to be committed
+ * and that it has yet to apply. Members are asked in turn, so under load a healthy one shows a few.
  */
 export function headerLines(
   name: string,

@@ -9,7 +9,7 @@ import { zshCompletion } from "./zsh.ts";
 export type Shell = "bash" | "zsh" | "fish" | "powershell";
 
 interface ShellWords {
-  /** What offers the words that may follow; `name` is the command's. */
+  /** Returns the shell code that completes the command `name`. */
   readonly complete: (name: string, commands: readonly CommandNode[]) => string;
   readonly quoted: (word: string) => string;
   /** Makes `name` the command `call`, unless there is one of that name. */
@@ -37,7 +37,7 @@ const words: Readonly<Record<Shell, ShellWords>> = {
   },
 };
 
-/** What a shell reads to know the command `name` and complete it. @param command runs the CLI */
+/** Returns the script that makes a shell complete the command `name`. @param command runs the CLI */
 export function completionScript(
   shell: Shell,
   verbs: readonly (Verb | VerbGroup)[],

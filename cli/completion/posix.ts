@@ -1,7 +1,7 @@
 import { shellWord } from "../../base/shell.ts";
 import type { CommandNode, Values } from "./table.ts";
 
-/** What bash and zsh share: where on the command line one is, and what may come there. */
+/** Returns the code, common to bash and zsh, that finds the current subcommand and the words that may follow it. */
 
 /** Sets `at` to the verbs among `words`, which flags and their values may stand between. */
 export function findCommand(commands: readonly CommandNode[]): string {

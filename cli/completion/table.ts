@@ -2,14 +2,14 @@ import { dashed } from "../../base/values/mod.ts";
 import type { Flag } from "../../cluster/flag_types.ts";
 import type { Argument, Verb, VerbGroup } from "../verb.ts";
 
-/** What may follow the words `at` of a command line: the definitions of the verbs, as a shell needs them. */
+/** A subcommand at the words `at`, with what may follow it, in the form that completion scripts need. */
 export interface CommandNode {
   /** Each with a slash before it: "" for the beginning, "/member/add". */
   readonly at: string;
   /** Verbs that may come next. */
   readonly verbs: readonly Word[];
   readonly flags: readonly FlagWord[];
-  /** What positional arguments may be. */
+  /** The values that positional arguments may have. */
   readonly argument: Values;
 }
 

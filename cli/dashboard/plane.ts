@@ -32,7 +32,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
   /** One for each fault, since members come and go. */
   readonly #breakers: Breaker[] = [];
   readonly #watches = new Map<string, number>();
-  /** By kind of component. */
+  /** The holder of the leader Lease, by kind of component. */
   readonly #holders = new Map<string, string | undefined>();
   #askAt = 0;
   #trial: RunningTrial | null = null;

@@ -6,7 +6,7 @@ import { drawTimeLine } from "./picture.ts";
 
 const at = Date.UTC(2026, 0, 1, 10);
 
-/** What the components' own log makes of it. */
+/** Returns the text that a component's logger writes for these calls. */
 function logged(component: string, write: (log: ReturnType<typeof createLog>) => void): string {
   const lines: string[] = [];
   write(createLog({ component, level: "info", now: () => at, sink: (line) => lines.push(line) }));

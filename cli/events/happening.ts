@@ -3,7 +3,7 @@ export interface TimelineEvent {
   /** Milliseconds since 1970. */
   readonly at: number;
   readonly kind: TimelineEventKind;
-  /** Whose it is: a component, or who has written an Event. */
+  /** The component that logged it, or the source of the Event. */
   readonly source: string;
   readonly says: string;
 }

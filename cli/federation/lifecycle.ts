@@ -25,7 +25,7 @@ export async function up({ workers, hollowNodes, runtime, addons, wait, output, 
   const hub = await federationUp({ ...shared, member }, {
     waitMs: wait,
     onNote(cluster, line) {
-      // What the machine lacks, every member reports.
+      // Every member reports what the machine lacks, so only the first report is shown.
       if (firstToSay.getOrInsert(line, cluster) === cluster) note(`${cluster}: ${line}`);
     },
     onReady(cluster) {

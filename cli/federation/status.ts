@@ -30,7 +30,7 @@ import { raceTimeout } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { print, redraw, table } from "../output.ts";
 
-/** What `federation status -o json` prints; scripts rely on this shape. */
+/** The output of `federation status -o json`. Scripts rely on this shape. */
 export interface FederationStatus {
   readonly name: string;
   readonly apiServer: string;
@@ -67,7 +67,7 @@ interface Placement {
   readonly detail: string;
 }
 
-/** By member. */
+/** The running searches for unaccounted objects, by member. */
 type Searches = Map<string, Promise<MemberRow["unaccounted"]>>;
 
 const periodMs = 1_000;
@@ -197,7 +197,7 @@ function memberTable(members: readonly MemberRow[]): string {
 
 function placementTable(placements: readonly Placement[]): string {
   if (placements.length === 0) return "";
-  // What needs attention comes first, then the workloads.
+  // Placements that need attention come first, then workloads.
   const rank = ({ detail, replicas }: Placement) => detail !== "" ? 0 : replicas !== null ? 1 : 2;
   const shown = placements.toSorted((a, b) => rank(a) - rank(b)).slice(0, shownRowsMax);
   const text = table(
