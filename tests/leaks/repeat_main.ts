@@ -43,12 +43,13 @@ async function measure(kind: ConnectionKind, fault: string, place: Place): Promi
 async function measureKind(kind: ConnectionKind): Promise<void> {
   const served = parseAddress((await kind.serve()).address);
   const server = served.kind === "tcp" ? served : { host: "", port: 0 };
-  await measure(kind, "succeeding", server);
-  await measure(kind, "abandoned", server);
-  if (served.kind === "tcp") await measure(kinds["a stream"], "a client that sends garbage", server);
   for (const fault of served.kind === "tcp" ? faults : ["refused" as const]) {
     await measure(kind, fault, await startPeer(fault, stranger));
   }
+  // These come last: what a server frees later would hide the growth of a following measurement.
+  await measure(kind, "succeeding", server);
+  await measure(kind, "abandoned", server);
+  if (served.kind === "tcp") await measure(kinds["a stream"], "a client that sends garbage", server);
 }
 
 async function measureLoop(start: RetryLoop): Promise<void> {
