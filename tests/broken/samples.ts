@@ -32,6 +32,8 @@ interface State {
 }
 
 const msPerTick = 10;
+/** One signal that has no effect must not end a run of twenty minutes. */
+const resendMs = 10_000;
 
 function cpuMsOf(pid: number): number {
   const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
@@ -68,8 +70,14 @@ async function sample(directory: string, component: string, pid: number): Promis
   const file = `${directory}/${layout.run}/${component}.memory`;
   await Deno.writeTextFile(file, "");
   const cpuBefore = cpuMsOf(pid);
-  signalProcess(pid, "SIGWINCH");
-  const written = await until(() => tryRead(file) || false, { description: `${component} reports its memory` });
+  let signalledAt = -Infinity;
+  const written = await until(() => {
+    const text = tryRead(file);
+    if (text) return text;
+    if (performance.now() - signalledAt < resendMs) return false;
+    signalledAt = performance.now();
+    return !signalProcess(pid, "SIGWINCH") && Promise.reject(new Error(`${component} has ended`));
+  }, { description: `${component} reports its memory`, timeoutMs: 120_000, intervalMs: 10 });
   const { heapBytes, nativeBytes }: LiveMemory = JSON.parse(written);
   return {
     component,

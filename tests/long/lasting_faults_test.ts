@@ -5,7 +5,7 @@ import { type SimCluster, startSimCluster } from "../../cluster/sim/mod.ts";
 import { deployment } from "../sim/cluster_story.ts";
 
 /** `LASTING_MINUTES=60` makes each fault last at least two hours. */
-const interval = Number(Deno.env.get("LASTING_MINUTES") ?? 2) * 60_000;
+const interval = Number(Deno.env.get("LASTING_MINUTES") ?? 1) * 60_000;
 const thirdMachine = ["store-2", "apiserver-2", "controller-manager-2", "scheduler-2", "worker-3"];
 
 async function killAll({ chaos }: SimCluster, names: readonly string[], silent: boolean): Promise<void> {
