@@ -55,7 +55,9 @@ export function certificateRequestController(
       serial: random.bytes(16),
       ...validity(now, request.spec.expirationSeconds),
       // A node whose certificate is not valid yet cannot ask for another one.
-      ...request.spec.signerName.includes("kubelet") && { notBefore: now - limits.clockSetBackMs },
+      // A short life is left as it is: kubelets renew after a share of it.
+      ...request.spec.signerName.includes("kubelet") && request.spec.expirationSeconds === undefined &&
+        { notBefore: now - limits.clockSetBackMs },
     });
     return patch(request, "status", { certificate: encodeBase64(utf8(certificate)) });
   }
