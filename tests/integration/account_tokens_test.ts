@@ -36,12 +36,14 @@ Deno.test("a listed token that nobody uses is refused after a year and deleted a
     (await server.post("/apis/authentication.k8s.io/v1/tokenreviews", {
       spec: { token: atob((await read(name)).data.token) },
     })).body.status;
-  /** Only the calendar moves, so a change has to wake the cleaner. */
+  /** A running manager would take the new date for a step of its clock, which ages nothing. So a new one starts. */
   async function setDate(day: string): Promise<void> {
-    server.time.now = () => Date.parse(day);
-    for (const name of all) {
-      await world.client.patch(secrets, { name, namespace: "default" }, "merge", { metadata: { labels: { day } } });
-    }
+    const stopping = [...world.managers.values()].map(({ component }) => component.stop());
+    await world.pass(1_000);
+    await Promise.all(stopping);
+    const offsetMs = Date.parse(day) - server.time.monotonic();
+    server.time.now = () => server.time.monotonic() + offsetMs;
+    await world.startManager(`cm-${day}`);
     await world.pass(1_000);
   }
   await server.post(`${base}/serviceaccounts`, {

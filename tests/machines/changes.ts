@@ -1,8 +1,10 @@
-/** Machines get new addresses, and the key for encryption at rest is rotated. */
+/** Machines get new addresses or other times, and the key for encryption at rest is rotated. */
 import assert from "node:assert/strict";
 import type { Secret } from "../../api/gen/types.ts";
 import { secrets } from "../../api/resources.ts";
 import { type Machine, shell, subnet } from "../../experiments/machines.ts";
+import { skipIf } from "../../platform/deno/test_tools.ts";
+import { faketimeEnv, noFaketime } from "../long/faketime.ts";
 import { eventually, makeNetwork } from "./network.ts";
 
 const small = ["--control-planes", "1", "--workers", "1", "--addons", "none"];
@@ -74,6 +76,21 @@ export function defineChangeTests(): void {
     await untilRoutes(w, [a]);
     await untilRoutes(a, [w]);
     await (await network.add("x")).join(await a.invite());
+  });
+
+  Deno.test(skipIf(noFaketime, "clocks: status names a machine whose clock differs, on both sides"), async () => {
+    await using network = await makeNetwork();
+    const [a, w] = [await network.add("a"), await network.add("w")];
+    await a.up(...small);
+    await w.join(await a.invite());
+    await w.ok("stop");
+    const behind = { ...faketimeEnv, FAKETIME: "-90d" };
+    assert.equal((await w.run(["start", "--wait", "3m"], behind)).code, 0);
+    await eventually("status names the worker", async () => {
+      const { code, stdout } = await a.run(["status"]);
+      return code === 3 && /The clock of node w is 90 days behind/.test(stdout);
+    });
+    assert.match((await w.run(["status"], behind)).stdout, /The clock of the control plane is 90 days ahead/);
   });
 
   Deno.test("keys: a rotation reaches every machine, also one that joins later with an earlier token", async () => {
