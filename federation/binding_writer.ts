@@ -8,7 +8,8 @@ import { namespaces } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { keyOf, nullIfNotFound } from "../client/mod.ts";
 import { isOwned, isWitness, type WantedBinding } from "./core/binding.ts";
-import { bindingFinalizer, bindingName, referenceOf, uniqueName } from "./core/names.ts";
+import { bindingFinalizer, bindingName, isContainer, referenceOf, uniqueName } from "./core/names.ts";
+import { destinationsOf } from "./core/render.ts";
 import type { Hub } from "./hub.ts";
 import type { OwnWrites } from "./own_writes.ts";
 import type { Kind, ResourceBinding, Template } from "./types.ts";
@@ -39,9 +40,12 @@ export class BindingWriter {
     isDispatched: boolean,
   ): Promise<Readonly<ResourceBinding> | undefined> {
     const { key, binding } = bound;
-    const isNew = binding === undefined && !isDispatched;
+    const isNew = binding === undefined && !isDispatched && !isContainer(bound.template);
     if (isNew || (binding !== undefined && isWitness(binding) && !isDeleted(binding))) {
-      return await this.#put(bound, wanted, true);
+      const written = await this.#put(bound, wanted, true);
+      // A new binding may be younger than the orphaning of its template, so the first Work waits for a read.
+      const dispatchesFirst = !isDispatched && destinationsOf(written.spec).length > 0;
+      return !dispatchesFirst || await this.#isAlive(bound) ? written : undefined;
     }
     // The cache may not show yet that the template was orphaned, and a new owner reference would turn that into a deletion.
     if (!await this.#isAlive(bound)) return undefined;

@@ -103,10 +103,10 @@ class Executor {
 
   async #reconcile(name: string): Promise<void> {
     const work = this.#hub.works.get(`${this.#namespace}/${name}`);
+    if (work?.spec.removing === true) return await this.#remove(name);
     if (work === undefined || !isWorkOf(work, this.#member.cluster) || originOf(manifestOf(work)) === undefined) {
       return void this.#memories.delete(name);
     }
-    if (work.spec.removing === true) return await this.#remove(name);
     const version = `${work.metadata?.uid}/${work.metadata?.generation}`;
     if (this.#memories.get(name)?.version !== version) this.#memories.set(name, { version });
     const memory = this.#memories.getOrInsert(name, { version });
@@ -194,7 +194,9 @@ class Executor {
     const { info } = this.#kindOf(work);
     // The contents of a namespace or a CRD go first, since some may have to be preserved.
     if (this.#contentsOf(manifest).some(({ spec }) => spec.removing)) return this.#queue.addAfter(name, informerLagMs);
-    const object = await this.#objects.get(info, manifest);
+    // A Work that was not written for this Cluster is only deleted, so that `status` reports its object.
+    const isOwn = isWorkOf(work, this.#member.cluster) && originOf(manifest) !== undefined;
+    const object = isOwn ? await this.#objects.get(info, manifest) : undefined;
     if (object !== undefined && originOf(object) === originOf(manifest) && !isDeleted(object)) {
       const preserves = work.spec.preserveResourcesOnDeletion === true;
       const dependent = preserves ? undefined : await this.#dependentOf(work, object);

@@ -28,7 +28,7 @@ Deno.test("a hub takes over the federation of ac49c45b, deletes nothing of it, a
     const { uid = "", ...metadata } = object.metadata ?? {};
     const info = must(kinds.find(({ kind }) => kind === object.kind), `${object.kind} is known`);
     const { client } = cluster === "hub" ? hub : world.member(cluster);
-    const stored =
+    const stored: federation.Template =
       await (info === clusters ? client.get(info, metadata.name ?? "") : client.create(info, { ...object, metadata }));
     uids.set(uid, stored.metadata?.uid ?? "");
   }
