@@ -37,6 +37,8 @@ export async function adaptSpec(saved: ClusterSpec, destination: Destination): P
     // A member of the former store, should one still run somewhere, is refused.
     storeId: crypto.randomUUID(),
     listen,
+    // The restore decides this machine's address, and removes all other machines.
+    addressChanges: undefined,
     virtualIp: await virtualIpFor(isolated, listen, destination),
     ...await survivingSettings(saved, destination),
   });
