@@ -7,7 +7,7 @@ import { skipIf } from "../../platform/deno/test_tools.ts";
 import { faketimeEnv, noFaketime } from "../long/faketime.ts";
 import { eventually, makeNetwork } from "./network.ts";
 
-const small = ["--control-planes", "1", "--workers", "1", "--addons", "none"];
+const small = ["--control-planes", "1", "--workers", "1", "--addons", "none", "--wait", "3m"];
 
 /** Waits until `from` routes pods by each of the others, and its `status` finds nothing wrong. */
 export async function untilRoutes(from: Machine, others: readonly Machine[]): Promise<void> {
