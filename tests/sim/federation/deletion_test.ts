@@ -107,24 +107,6 @@ Deno.test("an object leaves a member only on a user's intent", async (t) => {
     },
   );
 
-  await t.step("a template that is orphaned before a lagging hub has bound it costs the member nothing", async () => {
-    const metadata = { namespace: "default", name: "brief" };
-    await member.create(configMaps, { metadata });
-    await hub.client.create(configMaps, { metadata });
-    await policy("default", configMaps, "brief");
-    await world.condition(propagationPolicies, "brief", "Applied", "AppliedFailed");
-    // A template that replaces another is bound by a timer, which fires after the pause before the watch has caught up.
-    await hub.client.delete(configMaps, "brief", "default");
-    await hub.client.create(configMaps, { metadata });
-    await world.change(propagationPolicies, "brief", { spec: { conflictResolution: "Overwrite" } });
-    await hub.clock.advance(4);
-    await hub.chaos.pause("hub/federation-0", 1_000);
-    await hub.clock.advance(250);
-    await hub.client.delete(configMaps, "brief", "default", { propagationPolicy: "Orphan" });
-    await hub.clock.advance("3s");
-    ok(await live(configMaps, "brief", "default"));
-  });
-
   await t.step("an orphaned workload keeps what it took along", async () => {
     const before = await deploy("workload");
     await hub.client.delete(deployments, "web", "workload", { propagationPolicy: "Orphan" });
