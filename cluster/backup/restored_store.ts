@@ -8,7 +8,7 @@ import { storeMembers, storeName } from "../model/addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { workersOf } from "../model/topology.ts";
 import { ObjectRewriter } from "./objects.ts";
-import { reserveRevision } from "./revision.ts";
+import { reserveRevision } from "../reshape/revision.ts";
 
 export interface RestoredStore {
   readonly state: RestoredState;

@@ -1,6 +1,6 @@
 import { DiskError, type Platform } from "../../platform/mod.ts";
 import { inspectMember, type MemberHealth, readSurvivor, StoreError } from "../../store/mod.ts";
-import { reserveRevision } from "../backup/revision.ts";
+import { reserveRevision } from "./revision.ts";
 import { finishExchange } from "../lifecycle/exchange.ts";
 import { lockLifecycle } from "../directory.ts";
 import { failedError } from "../errors.ts";
