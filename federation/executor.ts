@@ -64,7 +64,7 @@ export function startExecutors(hub: Hub): void {
   });
 }
 
-/** What is remembered of a Work, because the informers may be behind. */
+/** The executor remembers this about a Work, because the informers may be behind. */
 interface Memory {
   /** The Work's uid and generation. */
   readonly version: string;
@@ -81,7 +81,7 @@ class Executor {
   readonly #objects: MemberObjects;
   readonly #scope: Scope;
   readonly #namespace: string;
-  /** Its keys are the names of Works. */
+  /** The keys of this queue are the names of Works. */
   readonly #queue: WorkQueue<string>;
   /** The objects that the hub manages in the member, by version and kind. */
   readonly #informers = new Map<string, Informer<Template>>();

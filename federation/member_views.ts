@@ -14,9 +14,12 @@ import type { PropagationSettings, Template, Work } from "./types.ts";
 /** Puts together what a placement needs to know of the members. It remembers what only a leader's own clock can tell. */
 export class MemberViews {
   readonly #hub: Hub;
-  /** By member: the silence that its maintenance Lease announced, when it was last seen. */
+  /** The silence that each member's maintenance Lease announced when it was last seen. */
   readonly #excusedMs = new Map<string, number>();
-  /** By template key and member. Only for policies with an application failover. */
+  /**
+   * The time since which a workload is unhealthy, by template key and member. Only policies with an application
+   * failover need it.
+   */
   readonly #unhealthySince = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(hub: Hub) {

@@ -12,7 +12,7 @@ import type { PropagationPolicy, ResourceSelector } from "./types.ts";
 
 type Problem = Pick<NewCondition, "reason" | "message">;
 
-/** By the type of the policy's condition. */
+/** A template's problems, by the type of the policy's condition. */
 export interface Problems {
   readonly Scheduled?: Problem | undefined;
   readonly Applied?: Problem | undefined;
@@ -24,7 +24,7 @@ const fine = { Scheduled: "Every selected object has its members", Applied: "No 
 export class PolicyStatuses {
   readonly #hub: Hub;
   readonly #queue: WorkQueue<string>;
-  /** By policy key and template key. Only templates that have a problem are listed. */
+  /** The problems by policy key and template key. Only templates that have one are listed. */
   readonly #problems = new Map<string, Map<string, Problems>>();
   /** The inverse: by template key, the key of the policy that lists it. */
   readonly #listedIn = new Map<string, string>();

@@ -35,7 +35,7 @@ export class StatusWriter {
     const now = deps.clock.now();
     const { placement = {}, replicas, clusters = [] } = binding.spec;
     const targets = clusters.length > 0 ? clusters.map(({ name }) => name) : destinationsOf(binding.spec);
-    // What a silent member last said of its replicas may no longer be true. A Job's counts stay true.
+    // A silent member's last report of its replicas may no longer be true. A Job's counts stay true.
     const isVolatile = kind.scale !== undefined && kind.info.kind !== "Job";
     const statuses = input.members.map(({ status, ...rest }) =>
       isVolatile && members.get(rest.clusterName)?.isReady !== true

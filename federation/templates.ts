@@ -25,7 +25,7 @@ export class Templates {
   readonly #definitions: Informer<CustomResourceDefinition>;
   /** Undefined for a kind that the hub does not serve at the moment. */
   readonly #watched = new Map<string, Watched | undefined>();
-  /** By template key, the uid of the template whose deletion a watch has shown. */
+  /** The UID of each template whose deletion a watch has shown, by template key. */
   readonly #deleted = new Map<string, string | undefined>();
   readonly #listeners: ((key: string) => void)[] = [];
   readonly #kindListeners: (() => void)[] = [];

@@ -100,7 +100,7 @@ export interface Failover {
   };
 }
 
-/** What a ResourceBinding copies from its policy. */
+/** The settings that a ResourceBinding copies from its policy. */
 export interface PropagationSettings {
   placement?: Placement;
   propagateDeps?: boolean;

@@ -1,4 +1,7 @@
-/** What a member's nodes offer, what its pods take, and how many more replicas fit. */
+/**
+ * This module sums the capacity of a member's nodes and the requests of its pods, and computes how many more replicas
+ * fit.
+ */
 import { hasCondition } from "../../api/conditions.ts";
 import type { Node } from "../../api/gen/types.ts";
 import {

@@ -9,7 +9,7 @@ interface Contact {
 }
 
 /**
- * What the probes say about the members. Times are monotonic milliseconds.
+ * The members' liveness according to the probes. Times are monotonic milliseconds.
  *
  * A member's silence may be the hub's own fault: it is cut off, or was suspended. So silence counts only while at least half
  * of the members answer, and only as far as their answers prove.

@@ -105,7 +105,7 @@ function isOver(
 function assignment(situation: Situation, clusters: TargetCluster[], tasks: EvictionTask[]): Assignment {
   const { previous, members, settings, mobility, replicas } = situation;
   const active = holdersOf({ clusters, gracefulEvictionTasks: tasks });
-  // What can neither be scaled to zero nor holds data stays only where a failback may need it.
+  // An object that neither scales to zero nor holds data is retained only where a failback may need it.
   const retains = replicas !== undefined || mobility === "stateful" ||
     (mobility === "free" && settings.failover?.cluster !== undefined);
   const holders = holdersOf(previous);

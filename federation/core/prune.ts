@@ -32,7 +32,7 @@ export function prune({ status: _status, metadata = {}, ...fields }: Readonly<Te
       remove(object, ["spec"]);
       break;
     case "/Secret":
-      // Its token is valid on the hub.
+      // A ServiceAccount's token is valid on the hub, so it must not reach a member.
       if (object["type"] !== "kubernetes.io/service-account-token") break;
       remove(object, ["data"]);
       remove(object.metadata?.annotations, ["kubernetes.io/service-account.uid"]);

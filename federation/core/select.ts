@@ -1,4 +1,4 @@
-/** Which objects may be propagated, and which policies apply to one. */
+/** This module decides which objects may be propagated, and which policies apply to one. */
 import { limitedPreemptionAnnotation } from "../../api/federation.ts";
 import { dig, text } from "../../api/json_value.ts";
 import { lenientSelector, matchesSelector } from "../../api/labels.ts";

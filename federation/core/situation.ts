@@ -1,4 +1,7 @@
-/** What a placement is decided from, and what follows from it for each member: must replicas leave, and may new ones come. */
+/**
+ * This module has the input of a placement, and decides for each member whether replicas must leave and whether new
+ * ones may come.
+ */
 import type { Taint, Toleration } from "../../api/gen/types.ts";
 import { findUntoleratedTaint, tolerates } from "../../api/pods.ts";
 import { parseTime } from "../../api/time.ts";

@@ -33,7 +33,7 @@ export function workStatus(
   return { conditions, manifestStatuses: [omitUndefined({ identifier, health: healthOf(kind, object), status })] };
 }
 
-/** What the member has reported on the Work's newest generation. The status may be that of an older one. */
+/** Returns the member's report on the Work's newest generation. The status may be that of an older one. */
 export function memberStatus(work: Readonly<Work>): MemberStatus {
   const condition = findCondition(work, "Applied");
   const isCurrent = condition?.observedGeneration === work.metadata?.generation && work.spec.removing !== true;

@@ -1,4 +1,4 @@
-/** What the hub needs before its controllers start: Karmada's kinds, and who may read them. */
+/** These objects must exist before the hub's controllers start: Karmada's CRDs, and the roles that may read them. */
 import { type Manifest, manifest, partOfRole, rule } from "../../addons/common/manifests.ts";
 import { namespaces } from "../../api/resources.ts";
 import { credentialsNamespace, executionNamespace } from "../core/names.ts";

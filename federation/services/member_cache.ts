@@ -90,7 +90,7 @@ export class MemberCache {
     return this.#exports.list().map(keyOf);
   }
 
-  /** Of everything that has been imported into this member. */
+  /** Returns the keys of everything that has been imported into this member. */
   importedKeys(): string[] {
     return [
       ...this.#imports.list().map(keyOf),

@@ -7,7 +7,7 @@ import { installDefinitions } from "./install.ts";
 import { type CacheEvents, MemberCache } from "./member_cache.ts";
 import { performWrites, startQueue } from "./writer.ts";
 
-/** What one member needs of the whole federation. */
+/** The view of the whole federation that one member needs. */
 export interface ClusterSet extends Pick<CacheEvents, "exportChanged" | "serviceChanged"> {
   readonly hubId: string;
   sources(key: string): Source[];

@@ -2,10 +2,13 @@
 import { table } from "../../cli/output.ts";
 import type { Sample } from "./samples.ts";
 
-/** What docs/unattended.md promises. */
+/** The limits that docs/unattended.md promises. */
 export const limits = { liveMbPerHour: 5, logKbPerHour: 20, descriptorsPerHour: 60, writesMs: 3_000 };
 
-/** What a store member keeps for each write, with or without a fault, until its history and its log reach their limits. */
+/**
+ * A store member keeps this much for each write, with or without a fault, until its history and its log reach their
+ * limits.
+ */
 const historyBytesPerWrite = 300;
 
 export interface Rates {

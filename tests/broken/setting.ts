@@ -1,4 +1,4 @@
-/** What every lasting fault is given, and what it returns. */
+/** This module defines the input and the result of every lasting fault. */
 import assert from "node:assert/strict";
 import type { ConfigMap } from "../../api/gen/types.ts";
 import { configMaps } from "../../api/resources.ts";

@@ -8,7 +8,7 @@ import { labelValue, qualifiedName } from "../../../api/names.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import type { Source, SourceObjects } from "./types.ts";
 
-/** What one export, or all of them together, ask of the ServiceImport. */
+/** The properties that one export, or all of them together, ask of the ServiceImport. */
 export interface Exported {
   readonly spec: ServiceImportSpec;
   readonly labels: Readonly<Record<string, string>>;
@@ -88,7 +88,7 @@ export function merge(exports: readonly Exported[]): Exported | null {
   return { ...oldest, spec: { ...oldest.spec, ports } };
 }
 
-/** By the reason that the API has for each, what all exports should agree on. */
+/** The properties that all exports should agree on, by the API's reason for a conflict. */
 const comparedProperties: Readonly<Record<string, (exported: Exported) => unknown>> = {
   TypeConflict: ({ spec }) => spec.type,
   PortConflict: ({ spec }) => spec.ports.toSorted((a, b) => compareStrings(a.name ?? "", b.name ?? "")),

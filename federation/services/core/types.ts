@@ -1,7 +1,7 @@
 import type { EndpointSlice, Service } from "../../../api/gen/types.ts";
 import type { ServiceExport } from "../../../api/multicluster.ts";
 
-/** What one member has under the namespace and name of a Service. */
+/** One member's objects under the namespace and name of a Service. */
 export interface Source {
   readonly cluster: string;
   /**

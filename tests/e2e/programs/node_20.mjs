@@ -1,4 +1,4 @@
-// What Node has from 22 on and the tests' programs need on Node 20: undici 8, below client-node, binds two of these when
+// This adds functions of Node 22 that the tests need on Node 20: undici 8, below client-node, binds two of these when
 // it is loaded, and never calls them here.
 import workers from "node:worker_threads";
 import zlib from "node:zlib";
