@@ -129,9 +129,34 @@ const noRetiredName: Deno.lint.Rule = {
   },
 };
 
+const subjectlessOpening =
+  /^[\s*]*(Of|By|What|Who|Whose|Whom|Those|Which|Whatever|Whoever|Whichever|Theirs|Ours|Its|Their)\b/;
+
+/** A comment that opens with one of these words leaves its reader to guess the subject. */
+const commentNamesSubject: Deno.lint.Rule = {
+  create(context) {
+    if (relative(context.filename).startsWith("api/gen/")) return {};
+    return {
+      Program() {
+        const { text } = context.sourceCode;
+        let lineCommentEnd: number | null = null;
+        for (const { type, value, range } of context.sourceCode.getAllComments()) {
+          const isContinuation = type === "Line" && lineCommentEnd !== null &&
+            /^\n *$/.test(text.slice(lineCommentEnd, range[0]));
+          lineCommentEnd = type === "Line" ? range[1] : null;
+          const word = isContinuation ? undefined : subjectlessOpening.exec(value)?.[1];
+          if (word === undefined) continue;
+          context.report({ range, message: `A comment opens with "${word}"`, hint: "Name the subject first" });
+        }
+      },
+    };
+  },
+};
+
 const plugin: Deno.lint.Plugin = {
   name: "sauropod",
   rules: {
+    "comment-names-subject": commentNamesSubject,
     "no-ambient-effect": noAmbientEffect,
     "no-await-in-core": noAwaitInCore,
     "no-deno-outside": noDenoOutside,

@@ -47,3 +47,20 @@ Deno.test("no-retired-name reports identifiers, and leaves texts alone", () => {
   deepEqual(found("store/a.ts", "class Patience {}"), ["no-retired-name"]);
   deepEqual(found("store/a.ts", 'const word = "Patience"; // Patience'), []);
 });
+
+Deno.test("comment-names-subject reports a comment's first word, and not that of a later line or sentence", () => {
+  for (
+    const source of [
+      "/** Of the node. */",
+      "/**\n * What it takes.\n */",
+      "f(); // By name.",
+      "// A.\nf();\n// Its own.",
+    ]
+  ) {
+    deepEqual(found("store/member.ts", source), ["comment-names-subject"], source);
+  }
+  for (const source of ["/** Offsets, by name. */", "// The lease has run out.\n// Its keys go.", 'f("// Of text");']) {
+    deepEqual(found("store/member.ts", source), [], source);
+  }
+  deepEqual(found("api/gen/types.ts", "/** What upstream says. */"), []);
+});
