@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { toolPlatform } from "../lifecycle/lifecycle.ts";
 import { parseSpec } from "../spec_file.ts";
 import { ScratchHome, specText } from "../testing.ts";
-import { joinMember, leaveMember } from "./membership.ts";
+import { leaveMember } from "./departure.ts";
+import { joinMember } from "./membership.ts";
 
 Deno.test("join and leave do not take an ordinary cluster for the hub that had its name before they got the lock", async () => {
   using _home = new ScratchHome({ "hub/cluster.json": specText("hub") });
