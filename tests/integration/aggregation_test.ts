@@ -74,7 +74,7 @@ Deno.test("an extension apiserver's objects are served through the front proxy, 
     headers: { authorization2: "x", "x-custom": "kept" },
   });
   assert.deepEqual([made.code, made.body.metadata.name, made.headers.get("x-sample")], [201, "a", "yes"]);
-  const asked = api.asked.at(-1);
+  const asked = lastProxied(api);
   assert.equal(asked?.path, `${flunders}?dryRun=`);
   assert.deepEqual(asked?.headers["x-remote-user"], ["kubernetes-admin"]);
   assert.deepEqual(asked?.headers["x-remote-group"], ["system:masters", "system:authenticated"]);
@@ -115,7 +115,7 @@ Deno.test("names of users reach an extension apiserver in UTF-8, extra keys perc
     ["impersonate-extra-%E2%84%AA%2f%F0%9F%A6%95%25", bytes("à")],
   ];
   assert.equal((await server.get(flunders, { headers })).code, 200);
-  const asked = api.asked.at(-1)?.headers ?? {};
+  const asked = lastProxied(api)?.headers ?? {};
   const said = (name: string) => [asked[name]].flat().map((it) => fromUtf8(fromLatin1(it ?? "")));
   assert.deepEqual(said("x-remote-user"), ["Ã©日本"]);
   assert.deepEqual(said("x-remote-group"), ["system:masters", "équipe à", "system:authenticated"]);
@@ -318,7 +318,7 @@ Deno.test("upgrades reach an extension apiserver as bytes, with who asks and wit
     await switched.connection.write(utf8("bye"));
     assert.equal(await readAll(switched.connection), "kubernetes-admin: hello, bye");
     switched.connection.close();
-    const asked = api.asked.at(-1);
+    const asked = lastProxied(api);
     assert.deepEqual([asked?.method, asked?.path], ["POST", `${flunders}/a/console?tty=true`]);
     assert.deepEqual(asked?.headers["x-remote-group"], ["system:masters", "system:authenticated"]);
     assert.deepEqual(asked?.headers["x-stream-protocol-version"], ["v4.channel.k8s.io"]);
@@ -332,7 +332,7 @@ Deno.test("upgrades reach an extension apiserver as bytes, with who asks and wit
     });
     assert.equal(socket.status, 101);
     socket.connection?.close();
-    const handshake = api.asked.at(-1)?.headers;
+    const handshake = lastProxied(api)?.headers;
     assert.deepEqual(handshake?.["x-remote-user"], ["browser"]);
     assert.deepEqual(handshake?.["sec-websocket-protocol"], ["v5.channel.k8s.io"]);
     assert.deepEqual(handshake?.["sec-websocket-key"], ["dGhlIHNhbXBsZSBub25jZQ=="]);
@@ -352,3 +352,8 @@ Deno.test("an extension apiserver that refuses an upgrade is heard, and one that
     assert.match(gone.text, /^error trying to reach service: /);
   });
 });
+
+/** Returns the last request for objects. The aggregator's own requests for discovery and OpenAPI may come at any time. */
+function lastProxied(api: SampleApiServer): SampleApiServer["asked"][number] | undefined {
+  return api.asked.findLast(({ path }) => path.includes("/flunders"));
+}
