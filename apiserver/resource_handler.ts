@@ -163,6 +163,8 @@ async function handleGet(registry: ResourceNeeds, exchange: Exchange, request: R
     // Any revision of at least that one will do: the cache's.
     checkRevision(version);
     await cacheAt(registry.feed, Number(version));
+  }
+  if (version !== "" && !cache.isDetached) {
     const cached = cache.get(request.namespace, request.name);
     if (cached === undefined) throw notFound(info, request.name);
     const [served = cached] = await convertedAll(cache.resource, [cached]);

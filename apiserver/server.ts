@@ -123,7 +123,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
       if (delayMs > 0) await deps.timers.sleep(delayMs);
       const drained = drain.drain(deps.timers);
       const endWatches = () => {
-        for (const cache of [...caches, ...definitions.caches()]) cache.reset(parts.feed.revision);
+        for (const cache of [...caches, ...definitions.caches()]) cache.close();
       };
       endWatches();
       parts.authorizer.stop();

@@ -127,8 +127,10 @@ export class Definitions implements Subscriber {
     const definition = parseCached<CustomResourceDefinition>(cached);
     const { metadata, status } = definition;
     const { expressions } = this.#registry;
-    // The generation counts the changes of the specification.
-    const fingerprint = JSON.stringify([metadata?.uid, metadata?.generation ?? cached.revision, status?.acceptedNames]);
+    // The generation counts the changes of the specification, and the deletion. Watches must outlast the latter, so that
+    // they show the instances go.
+    const changes = (metadata?.generation ?? cached.revision) - (metadata?.deletionTimestamp === undefined ? 0 : 1);
+    const fingerprint = JSON.stringify([metadata?.uid, changes, status?.acceptedNames]);
     if (known?.fingerprint !== fingerprint) {
       return { fingerprint, source: new DefinitionSource(cached, definition, { idle: this.#idle, expressions }) };
     }

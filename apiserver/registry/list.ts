@@ -56,16 +56,16 @@ async function listCached(deps: Reading, scope: Scope, options: ListOptions): Pr
   if (resourceVersion === "0") {
     await cacheAt(deps.feed, 0);
     // Upstream's cache does not cut such lists.
-    return fromCache(deps.feed, scope, { ...options, limit: 0 });
+    return await latest(deps, scope, { ...options, limit: 0 });
   }
   if (resourceVersion === "") {
     await cacheAt(deps.feed, await deps.gate.revision());
-    return fromCache(deps.feed, scope, options);
+    return await latest(deps, scope, options);
   }
   const revision = Number(resourceVersion);
   const exact = match === "Exact" || (match === "" && options.limit > 0);
   await cacheAt(deps.feed, revision);
-  if (!exact) return fromCache(deps.feed, scope, options);
+  if (!exact) return await latest(deps, scope, options);
   return await atRevision(deps, scope, { revision, limit: options.limit, start: "" });
 }
 
@@ -112,12 +112,18 @@ interface Cut {
 
 /** Nothing of this resource has changed since: the cache's state is the state of that revision. */
 function isUnchangedSince(feed: StoreFeed, cache: ResourceCache, revision: number): boolean {
-  return cache.changedAt <= revision && revision <= feed.revision;
+  return !cache.isDetached && cache.changedAt <= revision && revision <= feed.revision;
 }
 
 async function atRevision(deps: Reading, scope: Scope, cut: Cut): Promise<Page> {
   if (isUnchangedSince(deps.feed, scope.cache, cut.revision)) return cutPage(scope, cut);
   return await fromHistory(deps.store, scope, cut);
+}
+
+/** The request's CRD may have changed while it waited, and the new cache is not the request's. */
+function latest({ feed, store }: Reading, scope: Scope, options: ListOptions): Page | Promise<Page> {
+  if (!scope.cache.isDetached) return fromCache(feed, scope, options);
+  return fromHistory(store, scope, { revision: feed.revision, limit: options.limit, start: "" });
 }
 
 function fromCache(feed: StoreFeed, scope: Scope, options: ListOptions): Page {

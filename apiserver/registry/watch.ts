@@ -48,7 +48,7 @@ type AnyWatcher = Watcher | ConvertingWatcher;
 /**
  * A watch's body. Starts from the state (no revision, "0", sendInitialEvents) or from a revision: out of the cache's
  * ring, or out of the store's history until the ring takes over. A revision that is compacted is told in the body, as
- * an ERROR: clients look for it there. @throws ApiError 504 too large
+ * an ERROR: clients look for it there. @throws ApiError 504 too large, 429
  */
 export async function startWatch(
   deps: Reading & { timers: Timers; pacers: WatchPacers; counts: WatchCounts },
@@ -82,6 +82,7 @@ async function openWatch(
     // Without a revision the client may not be shown a state older than its own last write.
     const revision = resourceVersion === "" ? await deps.gate.revision() : Number(resourceVersion);
     await cacheAt(deps.feed, revision);
+    requireOpen(cache);
     const { feed } = deps;
     const initial = fromState ? selected(cache, request) : [];
     const marks = options.sendInitialEvents === true && options.allowWatchBookmarks;
@@ -92,6 +93,7 @@ async function openWatch(
   }
   const after = Number(resourceVersion);
   if (after > deps.feed.revision) await cacheAt(deps.feed, after);
+  requireOpen(cache);
   const changes = cache.changesAfter(after);
   const watcher = makeWatcher(deps, request, [], null, after);
   if (changes !== null) {
@@ -111,6 +113,11 @@ async function openWatch(
     deps.counts.historic--;
   }
   return watcher;
+}
+
+/** The server may have begun to stop, or the CRD may have changed or gone, while the request waited. */
+function requireOpen({ isClosed }: ResourceCache): void {
+  if (isClosed) throw tooManyRequests("The watch cache has been closed, please try again later.", 1);
 }
 
 function selected(cache: ResourceCache, request: WatchRequest): CachedObject[] {
@@ -181,7 +188,8 @@ function replay(deps: Reading, cache: ResourceCache, watcher: AnyWatcher, after:
     source?.cancel();
   };
   const catchUp = () => {
-    if (watcher.ended) return finish();
+    if (cache.isClosed) watcher.end();
+    if (watcher.ended || cache.isClosed) return finish();
     const rest = cache.changesAfter(reached);
     if (rest === null) return;
     for (const change of rest) watcher.offer(change);

@@ -125,7 +125,7 @@ export class StoreFeed {
     const left = this.#bySegment.get(segment)?.filter((other) => other !== cache) ?? [];
     if (left.length === 0) this.#bySegment.delete(segment);
     else this.#bySegment.set(segment, left);
-    cache.reset(this.#revision);
+    cache.detach(this.#revision);
   }
 
   #connect(cache: ResourceCache): void {

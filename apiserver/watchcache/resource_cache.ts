@@ -36,6 +36,8 @@ export class ResourceCache {
   readonly #triggered = new Map<string, Set<Subscriber>>();
   /** How many of the triggers are nodes. */
   #byNode = 0;
+  #isClosed = false;
+  #isDetached = false;
 
   constructor(resource: StoredResource) {
     this.resource = resource;
@@ -56,6 +58,28 @@ export class ResourceCache {
     return count;
   }
 
+  /** No watch may begin, since nothing would end it. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** The cache is empty and no longer fed, so a request that still holds it has to read the store. */
+  get isDetached(): boolean {
+    return this.#isDetached;
+  }
+
+  /** Ends every watch for good. The objects stay, because requests that are under way read them. */
+  close(): void {
+    this.#isClosed = true;
+    this.#endSubscribers();
+  }
+
+  /** Closes a cache that the feed has dropped. */
+  detach(revision: number): void {
+    this.#isClosed = this.#isDetached = true;
+    this.reset(revision);
+  }
+
   /** Forgets everything and ends every watch: used when the store's history has a hole. */
   reset(revision: number): void {
     this.#objects.clear();
@@ -63,6 +87,10 @@ export class ResourceCache {
     this.#ringFrom = revision;
     this.#ringBytes = 0;
     this.#changedAt = revision;
+    this.#endSubscribers();
+  }
+
+  #endSubscribers(): void {
     const all = [...this.#everything, ...[...this.#triggered.values()].flatMap((set) => [...set])];
     for (const subscriber of all) subscriber.end();
   }
