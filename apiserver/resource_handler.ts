@@ -165,6 +165,7 @@ async function handleGet(registry: ResourceNeeds, exchange: Exchange, request: R
     await cacheAt(registry.feed, Number(version));
   }
   if (version !== "" && !cache.isDetached) {
+    cache.requireReadable(namespaceOf(request), request.name);
     const cached = cache.get(request.namespace, request.name);
     if (cached === undefined) throw notFound(info, request.name);
     const [served = cached] = await convertedAll(cache.resource, [cached]);

@@ -77,6 +77,7 @@ const deleteNow: DeleteOptions = {
 /** How many are left when all that can go has been deleted. */
 async function deleteAll(registry: Needs, strategy: Strategy): Promise<number> {
   const context = { user: loopbackUser, dryRun: false, warnings: [] };
+  strategy.cache.requireReadable("");
   let left = 0;
   for (const { namespace, name } of strategy.cache.list("")) {
     try {

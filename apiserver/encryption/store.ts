@@ -27,8 +27,8 @@ export interface EncryptingStore extends Store {
 
 /**
  * The same store with values encrypted at rest by `rules`; everything above sees plain text. Keys, and so names, stay
- * readable. A value that no provider can read fails the read of that object; to lists and watches the object is gone, with a
- * line in the log: one bad value must not take a whole resource away, nor leave an older state of the object in the cache.
+ * readable. A value that no provider can read fails the read of that object. Ranges and watches carry it as an empty value,
+ * which fails the lists that it is in.
  */
 export function encryptStore(
   store: Store,
@@ -114,8 +114,7 @@ export function encryptStore(
     const prevKv = event.prevKv === undefined ? null : open(event.prevKv, false);
     const before = prevKv === null ? {} : { prevKv };
     const kv = event.type === "delete" ? event.kv : open(event.kv, false);
-    if (kv === null) return { type: "delete", kv: { ...event.kv, value: emptyBytes }, ...before };
-    return { type: event.type, kv, ...before };
+    return { type: event.type, kv: kv ?? { ...event.kv, value: emptyBytes }, ...before };
   }
 
   return {

@@ -1,6 +1,6 @@
 import type { Reading } from "./context.ts";
 import { fromUtf8, prefixEnd, utf8 } from "../../base/bytes.ts";
-import { ApiError, badRequest, expired, failure, resourceVersionTooLarge } from "../../api/status.ts";
+import { ApiError, badRequest, expired, failure, internal, resourceVersionTooLarge } from "../../api/status.ts";
 import { limits } from "../limits.ts";
 import type { StoreAccess } from "../store_access.ts";
 import { type CachedObject, cachedObject } from "../watchcache/cached.ts";
@@ -130,6 +130,7 @@ function fromCache(feed: StoreFeed, scope: Scope, options: ListOptions): Page {
   const { revision } = feed;
   const { cache, namespace, selection } = scope;
   if (selection.name !== undefined && (namespace !== "" || !cache.resource.info.namespaced)) {
+    cache.requireReadable(namespace, selection.name);
     const one = cache.get(namespace, selection.name);
     const objects = one !== undefined && selection.matches(one) ? [one] : [];
     return { revision, objects, continueToken: "", remaining: undefined };
@@ -139,6 +140,7 @@ function fromCache(feed: StoreFeed, scope: Scope, options: ListOptions): Page {
 
 /** Looks no further than one object beyond the page: all pages together cost what one whole list does. */
 function cutPage({ cache, namespace, selection }: Scope, { revision, limit, start }: Cut): Page {
+  cache.requireReadable(namespace, selection.name);
   const from = cache.resource.prefix + start;
   const objects = cache.list(namespace, from, limit > 0 ? limit + 1 : Infinity, selection.matches);
   if (limit <= 0 || objects.length <= limit) return { revision, objects, continueToken: "", remaining: undefined };
@@ -162,8 +164,7 @@ async function fromHistory(store: StoreAccess, { cache, namespace, selection }: 
   for (;;) {
     const page = await store.range({ key, rangeEnd, revision: cut.revision, limit: limits.rangePageKeys });
     for (const [index, kv] of page.kvs.entries()) {
-      // An empty value is one that cannot be decrypted.
-      if (kv.value.length === 0) continue;
+      if (kv.value.length === 0) throw internal(`unable to transform key "${fromUtf8(kv.key)}"`);
       const object = cachedObject(cache.resource, fromUtf8(kv.key), kv.value, kv.modRevision);
       if (!selection.matches(object)) continue;
       if (cut.limit > 0 && objects.length === cut.limit) {

@@ -122,6 +122,7 @@ function requireOpen({ isClosed }: ResourceCache): void {
 
 function selected(cache: ResourceCache, request: WatchRequest): CachedObject[] {
   const { namespace, selection } = request;
+  cache.requireReadable(namespace, selection.name);
   // Selectors judge what is served: those that need a conversion are selected after it.
   if (cache.resource.form?.conversion !== undefined) return cache.list(namespace);
   return cache.list(namespace).filter((object) => selection.matches(object));

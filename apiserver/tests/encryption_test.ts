@@ -110,8 +110,13 @@ Deno.test("a new first key writes, the old one still reads; a write that changes
         body.message,
         `Internal error occurred: unable to transform key "${path}": no matching prefix found`,
       );
-      assert.deepEqual((await server.get(secrets)).body.items, []);
+      await assertUnreadable(server);
     });
+    {
+      await using server = await start({ store, time });
+      assert.match((await server.get(`${secrets}/s`)).body.message, /identity transformer tried to read encrypted/);
+      await assertUnreadable(server);
+    }
     // Back to plain text: identity first.
     await run([{ identity: {} }, two], async (server) => {
       await rewrite(server);
@@ -183,3 +188,14 @@ Deno.test("a configuration that would not encrypt what it seems to is refused", 
   }
   assert.throws(() => parseEncryptionConfiguration({ kind: "Pod" }), /no EncryptionConfiguration/);
 });
+
+/** A client that took the Secret for absent would delete its dependents. */
+async function assertUnreadable(server: Awaited<ReturnType<typeof start>>): Promise<void> {
+  for (
+    const query of ["", "?fieldSelector=metadata.name=s", "?resourceVersion=0", "/s?resourceVersion=0", "?watch=1"]
+  ) {
+    assert.equal((await server.get(secrets + query)).code, 500, query);
+  }
+  assert.equal((await server.get(`${secrets}?fieldSelector=metadata.name=other`)).code, 200);
+  assert.equal((await server.get("/api/v1/namespaces/kube-public/secrets")).code, 200);
+}

@@ -374,7 +374,7 @@ Deno.test("a watch with bookmarks says how far it came just before it ends", asy
   assert.equal(await watch.next(), null);
 });
 
-Deno.test("a stored value that is no object is left out and stops nothing", async () => {
+Deno.test("a stored value that is no object fails the lists that it is in, until it is replaced", async () => {
   await using server = await start();
   await make(server, "a");
   const put = (name: string, value: string) => {
@@ -386,11 +386,18 @@ Deno.test("a stored value that is no object is left out and stops nothing", asyn
       failure: [],
     });
   };
+  const bad = await make(server, "bad");
   await put("bad", "{not json");
   await make(server, "z");
-  assert.deepEqual(names(await server.get(configMaps)), ["a", "z"]);
   await using other = await start({ store: server.store, time: server.time });
-  assert.deepEqual(names(await other.get(configMaps)), ["a", "z"]);
+  for (const each of [server, other]) {
+    const { code, body } = await each.get(configMaps);
+    assert.equal(code, 500);
+    assert.match(body.message, /\/registry\/configmaps\/default\/bad/);
+    assert.equal((await each.get(`${configMaps}/z`)).code, 200);
+  }
+  await put("bad", JSON.stringify(bad));
+  for (const each of [server, other]) assert.deepEqual(names(await each.get(configMaps)), ["a", "bad", "z"]);
 });
 
 Deno.test("without timeoutSeconds a watch lasts between half an hour and an hour", async () => {

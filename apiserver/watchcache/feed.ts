@@ -1,3 +1,4 @@
+import { ApiError } from "../../api/status.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { fromUtf8, prefixEnd, utf8 } from "../../base/bytes.ts";
 import type { Log, Random, Timer, Timers } from "../../platform/mod.ts";
@@ -105,7 +106,7 @@ export class StoreFeed {
         const revision = await this.#loadOne(cache);
         if (this.#adding.get(cache) === pending) {
           this.#adding.delete(cache);
-          for (const { key, event } of pending) cache.apply(key, event);
+          for (const { key, event } of pending) this.#tolerate(cache, key, () => cache.apply(key, event));
         }
         while (!this.#stopped && !(await this.waitUntil(revision, limits.cacheWaitMs)));
         return;
@@ -145,7 +146,7 @@ export class StoreFeed {
       if (revision === 0) cache.reset(revision = page.revision);
       for (const kv of page.kvs) {
         const name = fromUtf8(kv.key);
-        this.#tolerate(name, () => cache.load(name, kv.value, kv.modRevision));
+        this.#tolerate(cache, name, () => cache.load(name, kv.value, kv.modRevision));
       }
       const last = page.kvs.at(-1);
       if (!page.more || last === undefined) return revision;
@@ -220,7 +221,7 @@ export class StoreFeed {
       for (const kv of page.kvs) {
         const name = fromUtf8(kv.key);
         for (const cache of this.#route(name)) {
-          this.#tolerate(name, () => cache.load(name, kv.value, kv.modRevision));
+          this.#tolerate(cache, name, () => cache.load(name, kv.value, kv.modRevision));
         }
       }
       const last = page.kvs.at(-1);
@@ -282,19 +283,20 @@ export class StoreFeed {
       const key = fromUtf8(event.kv.key);
       for (const cache of this.#route(key)) {
         const pending = this.#adding.get(cache);
-        if (pending === undefined) this.#tolerate(key, () => cache.apply(key, event));
+        if (pending === undefined) this.#tolerate(cache, key, () => cache.apply(key, event));
         else pending.push({ key, event });
       }
     }
     this.#advance(revision);
   }
 
-  /** One value that is no object, put there past the API, must not cost everyone their watches: it is left out. */
-  #tolerate(key: string, fn: () => void): void {
+  /** One value that cannot be read must not stop the feed of all resources. */
+  #tolerate(cache: ResourceCache, key: string, fn: () => void): void {
     try {
       fn();
     } catch (error) {
-      if (!(error instanceof SyntaxError || error instanceof TypeError)) throw error;
+      if (!(error instanceof SyntaxError || error instanceof TypeError || error instanceof ApiError)) throw error;
+      cache.markUnreadable(key);
       this.#log.error("A stored value cannot be read as an object", { key, error: String(error) });
     }
   }

@@ -1,3 +1,4 @@
+import { internal } from "../../api/status.ts";
 import { must } from "../../base/assert.ts";
 import { Deque } from "../../base/deque.ts";
 import type { StoreEvent } from "../../store/types.ts";
@@ -28,6 +29,8 @@ export interface Subscriber {
 export class ResourceCache {
   readonly resource: StoredResource;
   readonly #objects = new SortedMap<CachedObject>();
+  /** The keys whose stored values cannot be decrypted or parsed. */
+  readonly #unreadable = new Set<string>();
   readonly #ring = new Deque<Change>();
   #ringFrom = 0;
   #ringBytes = 0;
@@ -83,6 +86,7 @@ export class ResourceCache {
   /** Forgets everything and ends every watch: used when the store's history has a hole. */
   reset(revision: number): void {
     this.#objects.clear();
+    this.#unreadable.clear();
     this.#ring.clear();
     this.#ringFrom = revision;
     this.#ringBytes = 0;
@@ -103,6 +107,7 @@ export class ResourceCache {
     const revision = event.kv.modRevision;
     // A cache that was added while the feed runs is loaded at a revision that the feed may not have reached yet.
     if (revision <= this.#ringFrom) return;
+    if (this.#unreadable.size > 0) this.#unreadable.delete(key);
     const previous = this.#objects.get(key) ?? null;
     let object: CachedObject | null = null;
     if (event.type === "put") {
@@ -116,6 +121,22 @@ export class ResourceCache {
     const change = new Change(this.resource, revision, object, previous, event.kv.value.length);
     this.#remember(change);
     this.#publish(change);
+  }
+
+  /** Watchers are told nothing, because the object is not deleted. The cache keeps its last readable state. */
+  markUnreadable(key: string): void {
+    this.#unreadable.add(key);
+  }
+
+  /**
+   * Fails a read that covers an unreadable value, as Kubernetes does. A response without it would make clients believe that
+   * the object is deleted. @param namespace "" for all @param name absent for all @throws ApiError 500
+   */
+  requireReadable(namespace: string, name?: string): void {
+    for (const key of this.#unreadable) {
+      if (!key.startsWith(this.#prefixOf(namespace)) || (name !== undefined && !key.endsWith(`/${name}`))) continue;
+      throw internal(`failed to read one or more ${this.resource.info.resource} from the storage: ${key}`);
+    }
   }
 
   get(namespace: string, name: string): CachedObject | undefined {

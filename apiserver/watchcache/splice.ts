@@ -1,3 +1,4 @@
+import { internal } from "../../api/status.ts";
 import { jsonText, parseExact } from "../../api/codec/json.ts";
 import { dig } from "../../api/json_value.ts";
 import { brief, type BytePool } from "../../base/byte_pool.ts";
@@ -73,6 +74,7 @@ const builtIn: ReadonlySet<unknown> = new Set(resources.map(apiVersionOf));
 /** An object that this server wrote. Only custom resources hold integers beyond a double: the others are not searched. */
 export function parseObject(bytes: Uint8Array): unknown {
   const text = fromUtf8(bytes);
+  if (text.startsWith("k8s:enc:")) throw internal("identity transformer tried to read encrypted data");
   const object: unknown = JSON.parse(text);
   if (builtIn.has(dig(object, "apiVersion"))) return withoutNulls(object);
   return /\d{16}/.test(text) ? parseExact(text) : object;
