@@ -4,7 +4,7 @@ import type { Disk } from "../../platform/mod.ts";
 import type { Digest } from "./digest.ts";
 import { parseJsonRecord } from "./documents.ts";
 import type { Locks } from "./locks.ts";
-import type { ImageConfig } from "./types.ts";
+import { type ImageConfig, ImageError } from "./types.ts";
 
 /** The list of images. It is one small file, replaced as a whole. */
 export interface Catalog {
@@ -47,15 +47,26 @@ export class CatalogFile {
   readonly #disk: Disk;
   readonly #locks: Locks;
   readonly #path: string;
+  readonly #hasLayers: () => Promise<boolean>;
 
-  constructor(disk: Disk, locks: Locks, directory: string) {
+  constructor(disk: Disk, locks: Locks, directory: string, hasLayers: () => Promise<boolean>) {
     this.#disk = disk;
     this.#locks = locks;
     this.#path = `${directory}/images.json`;
+    this.#hasLayers = hasLayers;
   }
 
+  /** Writes the catalog of a new store before its first layer, so that layers without a catalog prove a loss. */
+  async prepare(): Promise<void> {
+    if (await this.#disk.stat(this.#path) === null && !await this.#hasLayers()) await this.update((catalog) => catalog);
+  }
+
+  /** @throws {ImageError} if the catalog was lost: an empty one in its place would have every image swept */
   async read(): Promise<Catalog> {
-    if (await this.#disk.stat(this.#path) === null) return { images: [], holds: [] };
+    if (await this.#disk.stat(this.#path) === null) {
+      if (!await this.#hasLayers()) return { images: [], holds: [] };
+      throw new ImageError("damaged", `${this.#path} is missing: put it back, or remove the directory that it was in`);
+    }
     const json = parseJsonRecord(await this.#disk.readFile(this.#path), this.#path);
     if (json.version !== version || !Array.isArray(json.images) || !Array.isArray(json.holds)) {
       throw new Error(`${this.#path} was written by another version of this program: remove the directory it is in`);

@@ -7,7 +7,7 @@ import { inheritDirectories } from "./inherit.ts";
 import { maxDocumentBytes } from "./limits.ts";
 import type { Locks } from "./locks.ts";
 import { ImageError } from "./types.ts";
-import { compressionOf, type UnpackedLayer } from "./unpack.ts";
+import { compressionOf, readPieces, type UnpackedLayer } from "./unpack.ts";
 import { type UnpackerProgram, Unpackers } from "./unpacker.ts";
 
 export interface ContentParts extends Pick<Platform, "disk" | "processes" | "random"> {
@@ -73,6 +73,21 @@ export class Content {
 
   async hasLayer(diffId: Digest): Promise<boolean> {
     return await this.#parts.disk.stat(`${this.layerPath(diffId)}.json`) !== null;
+  }
+
+  async hasLayers(): Promise<boolean> {
+    return (await this.#parts.disk.list(`${this.#directory}/${this.#parts.layers}`)).length > 0;
+  }
+
+  /** Yields a blob's bytes. @throws {ImageError} after the last of them, if they do not match the digest */
+  async *readVerified(digest: Digest): AsyncGenerator<Uint8Array> {
+    const hash = this.#parts.archives.sha256();
+    for await (const piece of readPieces(this.#parts.disk, this.blobPath(digest))) {
+      hash.update(piece);
+      yield piece;
+    }
+    if (digestOf(hash) === digest) return;
+    throw new ImageError("damaged", `a blob of the image is damaged: ${digest}; remove the image, and get it again`);
   }
 
   async putDocument(bytes: Uint8Array): Promise<Digest> {

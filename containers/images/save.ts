@@ -1,6 +1,5 @@
 import { utf8 } from "../../base/bytes.ts";
 import { parseImage } from "../../base/image_name.ts";
-import type { Disk } from "../../platform/mod.ts";
 import type { ImageRecord } from "./catalog.ts";
 import type { Content } from "./content.ts";
 import { type Digest, hexOf } from "./digest.ts";
@@ -8,7 +7,6 @@ import { mediaTypes, parseManifest } from "./documents.ts";
 import { encodeEntry, plainEntry, tarEnd } from "./tar/writer.ts";
 import { paddingOf } from "./tar/types.ts";
 import { ImageError } from "./types.ts";
-import { readPieces } from "./unpack.ts";
 
 /** An image to save, and the names that it is to have in the archive. */
 export interface SavedImage {
@@ -21,7 +19,7 @@ const blobName = (digest: Digest) => `blobs/sha256/${hexOf(digest)}`;
 /** An OCI layout with docker's list of contents beside its own: one archive that every tool loads. */
 export async function* archiveOf(
   images: readonly SavedImage[],
-  { disk, content }: { readonly disk: Disk; readonly content: Content },
+  content: Content,
 ): AsyncGenerator<Uint8Array> {
   const blobs = new Set<Digest>();
   const manifests: unknown[] = [];
@@ -50,7 +48,7 @@ export async function* archiveOf(
   for (const digest of blobs) {
     const sizeBytes = await sizeOf(content, digest);
     yield encodeEntry(plainEntry({ path: blobName(digest), kind: "file", sizeBytes }));
-    yield* readPieces(disk, content.blobPath(digest));
+    yield* content.readVerified(digest);
     yield new Uint8Array(paddingOf(sizeBytes));
   }
   yield tarEnd;

@@ -49,7 +49,8 @@ export async function createImageStore(
   const locks = new Locks(disk, timers, `${directory}/locks`);
   const content = new Content({ ...parts, locks, unpacker, layers: options.layers ?? usualLayers }, directory);
   await content.prepare();
-  const catalog = new CatalogFile(disk, locks, directory);
+  const catalog = new CatalogFile(disk, locks, directory, () => content.hasLayers());
+  await catalog.prepare();
   const holds = new Holds(disk, parts.archives, `${directory}/holds`);
   await holds.prepare();
   const storage: ImageStorage = { content, catalog, holds, clock, machine };
@@ -109,7 +110,7 @@ export async function createImageStore(
     try {
       const now = await catalog.read();
       const images = names.map((name) => savedImage(lookUp(now, name) ?? missing(name), nameInFull(name)));
-      yield* archiveOf(images, { disk, content });
+      yield* archiveOf(images, content);
     } finally {
       lock.release();
     }

@@ -137,3 +137,27 @@ Deno.test("ImageStore.save writes an archive that loads as the same image, under
     await assert.rejects(store.save(["nothing"]), { name: "ImageError", kind: "notFound" });
   });
 });
+
+Deno.test("a store whose catalog is missing refuses to work and deletes nothing, until the catalog is back", async () => {
+  await withStore(async (store, directory, open) => {
+    await load(store, { name: "app", layers: [base] });
+    await Deno.rename(`${directory}/images.json`, `${directory}/aside`);
+    for (const each of [store, await open({})]) {
+      await assert.rejects(each.collect({ maxBytes: 0, minAgeMs: 0, inUse: new Set() }), /images.json is missing/);
+      await assert.rejects(load(each, { name: "other", layers: [base] }), /images.json is missing/);
+    }
+    await Deno.rename(`${directory}/aside`, `${directory}/images.json`);
+    assert.equal(await directoriesOf(directory), 1);
+    assert.ok((await Array.fromAsync(await store.save(["app"]))).length > 0);
+  });
+});
+
+Deno.test("ImageStore.save fails on a blob that does not match its digest", async () => {
+  await withStore(async (store, directory) => {
+    await load(store, { name: "app", layers: [base] });
+    const { images: [{ layers: [{ blob }] }] } = JSON.parse(await Deno.readTextFile(`${directory}/images.json`));
+    const path = `${directory}/blobs/${blob.replace("sha256:", "")}`;
+    await Deno.writeFile(path, (await Deno.readFile(path)).with(0, 0));
+    await assert.rejects(Array.fromAsync(await store.save(["app"])), /blob of the image is damaged/);
+  });
+});
