@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { delimiter, dirname, resolve } from "node:path";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { CliError, failedError, systemFailure } from "../errors.ts";
@@ -27,7 +28,7 @@ export async function pathForNew(paths: readonly string[]): Promise<string | und
 
 /**
  * The file's text, or null when there is none. A byte-order mark stays in it.
- * @throws CliError when it cannot be read, or is not UTF-8
+ * @throws CliError when it cannot be read, or is in an encoding that kubectl does not read
  */
 export async function readKubeconfig(path: string): Promise<string | null> {
   let bytes: Uint8Array;
@@ -37,18 +38,29 @@ export async function readKubeconfig(path: string): Promise<string | null> {
     if (cause instanceof Deno.errors.NotFound) return null;
     throw cannotChange(path, systemFailure(cause).reason, cause);
   }
-  const [first, second] = bytes;
-  if ((first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff) || first === 0 || second === 0) {
-    throw cannotChange(path, "it is in UTF-16", undefined, "save it as UTF-8");
+  if (bytes[0] === 0 || bytes[1] === 0) {
+    throw cannotChange(path, "it is in UTF-16 without a byte-order mark", undefined, "save it as UTF-8");
   }
   try {
-    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
+    return new TextDecoder(encodingOf(bytes), { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch (cause) {
     throw cannotChange(path, whyNoText(bytes), cause, "save it as UTF-8");
   }
 }
 
-/** With the line. */
+function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
+  if (first === 0xff && second === 0xfe) return "utf-16le";
+  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
+}
+
+/** Encodes a text as the file is encoded now. A text from UTF-16 still begins with its byte-order mark. */
+async function encodeLike(path: string, text: string): Promise<Uint8Array> {
+  const encoding = text.startsWith("\uFEFF") && await mayExist(path) ? encodingOf(await Deno.readFile(path)) : "utf-8";
+  const bytes = Buffer.from(text, encoding === "utf-8" ? "utf8" : "utf16le");
+  return encoding === "utf-16be" ? bytes.swap16() : bytes;
+}
+
+/** Says why bytes are no text, with the line. */
 function whyNoText(bytes: Uint8Array): string {
   try {
     textOfFile(bytes);
@@ -94,8 +106,9 @@ export async function writeKubeconfigText(path: string, text: string): Promise<v
   const temporary = `${target}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   const mode = info === null || info.mode === null ? 0o600 : info.mode & 0o7777;
   try {
+    const bytes = await encodeLike(target, text);
     try {
-      await Deno.writeTextFile(temporary, text, { mode: 0o600, createNew: true });
+      await Deno.writeFile(temporary, bytes, { mode: 0o600, createNew: true });
       await (info === null ? giveToCaller(temporary) : keepOwner(temporary, info));
       await Deno.chmod(temporary, mode);
       if (info !== null && (info.nlink ?? 1) > 1) {
@@ -106,7 +119,7 @@ export async function writeKubeconfigText(path: string, text: string): Promise<v
       await Deno.remove(temporary).catch(() => {});
       // A file that does not exist yet, or that does not fit on the disk, must not be written in place either.
       if (info === null || isFull(error)) throw error;
-      await Deno.writeTextFile(target, text, { create: false });
+      await Deno.writeFile(target, bytes, { create: false });
     }
   } catch (cause) {
     throw cannotChange(path, systemFailure(cause).reason, cause, "make it writable");

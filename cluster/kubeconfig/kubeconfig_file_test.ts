@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { CliError } from "../errors.ts";
 import {
   kubeconfigText,
@@ -101,13 +102,8 @@ Deno.test("where no kubeconfig exists the last is made, and goes again unless so
 
 Deno.test("requireMergeable() refuses, in a sentence, what could not be changed without harm, and changes nothing", async () => {
   await using home = new Home("config");
-  const utf16 = new Uint8Array([
-    0xff,
-    0xfe,
-    ...new Uint8Array(new Uint16Array([...theirs].map((c) => c.charCodeAt(0))).buffer),
-  ]);
   const cases: [string | Uint8Array, RegExp][] = [
-    [utf16, /config: it is in UTF-16$/],
+    [Buffer.from(theirs, "utf16le"), /config: it is in UTF-16 without a byte-order mark$/],
     [new Uint8Array([0x23, 0xe9, 0x0a]), /config: line 1: not in UTF-8 \(byte E9\)$/],
     ["clusters: []\nclusters: []\n", /config: Map keys must be unique/],
     ["clusters: [\n", /^Cannot change the kubeconfig /],
@@ -201,4 +197,16 @@ Deno.test("writeKubeconfig() keeps the namespace that the user has chosen", asyn
   home.write("config", home.read("config").replace(/( +)user: sauropod-x\n/, "$&$1namespace: shop\n"));
   await writeKubeconfig(spec, { merge: true });
   assert.match(home.read("config"), /namespace\W+shop/);
+});
+
+Deno.test("a kubeconfig in UTF-16, which kubectl reads, gets the context in UTF-16 and loses it again", async () => {
+  const little = Buffer.from(`\uFEFF# Zoë\r\n${theirs}`, "utf16le");
+  for (const [encoding, bytes] of [["utf-16le", little], ["utf-16be", Buffer.from(little).swap16()]] as const) {
+    await using home = new Home("config");
+    home.write("config", bytes);
+    await writeKubeconfig(spec, { merge: true });
+    assert.ok(has(new TextDecoder(encoding).decode(Deno.readFileSync(`${home.path}/config`))));
+    await removeKubeconfig("x");
+    assert.ok(bytes.equals(Deno.readFileSync(`${home.path}/config`)));
+  }
 });
