@@ -8,6 +8,7 @@ import type { Draft } from "./draft.ts";
 const defaultMaxPods = 110;
 
 const isOn = (text: string) => /^(true|1|yes|on|)$/i.test(text);
+const isOff = (text: string) => !isOn(text);
 const isLimit = (text: string) => Number(text) > 0;
 const hasAny = (text: string) => text !== "";
 /** Alpha and beta versions are off anyway. */
@@ -20,6 +21,9 @@ const restrictions: ReadonlyMap<string, (text: string) => boolean> = new Map([
   ["podmaxpids", isLimit],
   ["podspercore", isLimit],
   ["maxpods", (text) => isLimit(text) && Number(text) < defaultMaxPods],
+  ["enabledebugginghandlers", isOff],
+  ["registerschedulable", isOff],
+  ["registerwithtaints", hasAny],
   ["nodeportaddresses", hasAny],
   ["runtimeconfig", disablesStableApi],
   ["serversmemory", hasAny],
