@@ -7,7 +7,7 @@ import { contextName } from "../cluster/kubeconfig/kubeconfig_file.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { absolute } from "../cluster/user_file.ts";
-import { megabytes, ok } from "./output.ts";
+import { megabytes, note, ok } from "./output.ts";
 import { told } from "./snapshot.ts";
 import { fetchImages, onInterrupt, show } from "./up.ts";
 
@@ -17,7 +17,7 @@ export async function save({ name }: ClusterSpec, file: string, withImages: bool
   const path = absolute(file);
   let draft: string | undefined;
   const disarm = onInterrupt(async () => draft === undefined ? undefined : await Deno.remove(draft).catch(() => {}));
-  const request = { name, path, withImages, onDraft: (each: string) => draft = each };
+  const request = { name, path, withImages, onWarning: note, onDraft: (each: string) => draft = each };
   const { images } = await told(() => saveCluster(request, toolPlatform())).finally(disarm);
   const { size } = await Deno.stat(path);
   const about = images.length === 0 ? "" : `, ${withImages ? "with" : "without"} its ${images.length} images`;

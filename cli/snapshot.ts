@@ -1,9 +1,11 @@
+import { requireDecryptable } from "../cluster/backup/completeness.ts";
 import {
+  completeVolumes,
   readRestoredStore,
   type RestoredStore,
-  restoreWarnings,
   seedMembers,
 } from "../cluster/backup/restored_store.ts";
+import { requireOutsideCluster } from "../cluster/backup/save.ts";
 import { finishExchange } from "../cluster/lifecycle/exchange.ts";
 import { failedError } from "../cluster/errors.ts";
 import { withStore } from "../cluster/reshape/members.ts";
@@ -35,6 +37,7 @@ export async function snapshotSave(spec: ClusterSpec, file: string, output: Outp
   requireOwnStore(spec);
   await requireRunning(spec.name, platform);
   const path = absolute(file);
+  await requireOutsideCluster(path, spec.name);
   const target = { path, clusterId: spec.clusterId, note: addressNote(spec) };
   const summary = await told(() =>
     withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform))
@@ -66,9 +69,10 @@ export async function snapshotRestore(file: string, options: UpOptions): Promise
   let restored: RestoredStore | undefined;
   const seed = (spec: ClusterSpec) =>
     told(async () => {
+      await requireDecryptable(spec, path, platform);
       restored = await readRestoredStore({ path, directory: null }, spec, platform);
       await seedMembers(dataDirectory(spec.name), spec, restored, platform);
-      warn(spec, restored);
+      await complete(spec, restored);
     });
   await up({ ...options, seed });
   if (restored !== undefined) announce(restored);
@@ -89,20 +93,22 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   await requireOthersStopped(spec, platform);
   await stopProcesses(spec.name, platform); // members that a killed supervisor has left running
   await finishExchange(spec.name, platform);
+  await told(() => requireDecryptable(spec, path, platform));
   const root = dataDirectory(spec.name);
   const saved = { path, directory: clusterId === spec.clusterId ? root : null };
   const restored = await told(() => readRestoredStore(saved, spec, platform));
   const former = await told(() => reseedStore(platform.disk, root, restored.state));
   for (const directory of former) await platform.disk.remove(directory, { recursive: true });
-  warn(spec, restored);
+  await complete(spec, restored);
   announce(restored);
   progress(`Next: deno task cluster start --name ${spec.name}`);
 }
 
-function warn(spec: ClusterSpec, restored: RestoredStore): void {
+async function complete(spec: ClusterSpec, restored: RestoredStore): Promise<void> {
   const { summary } = restored.state;
   const isCopy = summary.clusterId !== spec.clusterId;
-  for (const line of restoreWarnings(restored, { spec, root: dataDirectory(spec.name), isCopy })) note(line);
+  const root = dataDirectory(spec.name);
+  for (const line of await completeVolumes(restored, { spec, root, isCopy }, toolPlatform())) note(line);
   if (summary.note !== addressNote(spec)) {
     const own = serviceCidr(spec);
     note(`Services keep their cluster IPs, which are outside this cluster's range (${own}): recreate them`);

@@ -1,3 +1,4 @@
+import { omitUndefined } from "../../base/objects.ts";
 import { dashed } from "../../base/values/mod.ts";
 import { usageError } from "../../cluster/errors.ts";
 import { runtimes, workerRuntimes } from "../../cluster/model/runtimes.ts";
@@ -40,6 +41,11 @@ const snapshotRestore = verb({
     hollowNodes: clusterOptions.hollowNodes,
     timers: clusterOptions.timers,
     port: clusterOptions.port,
+    encryptionProviderConfig: {
+      value: "<file>",
+      help: "EncryptionConfiguration with the keys of the snapshot's encrypted objects",
+      parse: path,
+    },
     replace: { help: "replace the data of an existing, stopped cluster; run start afterwards" },
     wait: waitFlag,
     output: outputFlag,
@@ -49,7 +55,7 @@ const snapshotRestore = verb({
     "deno task cluster stop && deno task cluster snapshot restore --replace monday.snap && deno task cluster start",
   ],
   notes: "Revisions continue far above the old ones, which count as compacted: every watch gets 410 Gone and relists.",
-  async run({ file, replace, wait, ...shape }, sources) {
+  async run({ file, replace, wait, encryptionProviderConfig, ...shape }, sources) {
     const unused = [...sources].find(([name, source]) => source === "flag" && !withReplace.includes(name))?.[0];
     if (replace && unused !== undefined) {
       const message = `--${
@@ -59,7 +65,14 @@ const snapshotRestore = verb({
     }
     const cli = await import("../snapshot.ts");
     if (replace) return await cli.snapshotReplace(await requireSpec(shape.name), file);
-    await cli.snapshotRestore(file, { ...shape, storeOptions: storeRequest(shape), waitMs: wait, retain: false });
+    const apiServer = omitUndefined({ encryptionConfigFile: encryptionProviderConfig });
+    await cli.snapshotRestore(file, {
+      ...shape,
+      apiServer,
+      storeOptions: storeRequest(shape),
+      waitMs: wait,
+      retain: false,
+    });
   },
 });
 

@@ -22,6 +22,10 @@ const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
 
 const encryptionPrefix = "k8s:enc:";
 
+export function isEncrypted({ value }: KeyValue): boolean {
+  return fromUtf8(value.subarray(0, encryptionPrefix.length)) === encryptionPrefix;
+}
+
 function resourceOf({ key }: KeyValue): string {
   return fromUtf8(key).split("/")[2] ?? "";
 }
@@ -46,6 +50,21 @@ export async function imageNames(disk: Disk, snapshot: string): Promise<string[]
   });
   names.delete("");
   return [...names].sort();
+}
+
+/** Returns the handles of the bound local volumes on one machine; "" is the cluster's first machine. */
+export async function boundLocalVolumes(disk: Disk, snapshot: string, machine: string): Promise<string[]> {
+  const handles: string[] = [];
+  await readBackup(disk, snapshot, (block) => {
+    for (const kv of block.kind === "pairs" ? block.pairs : []) {
+      // The apiserver has validated what it stored.
+      const volume = resourceOf(kv) === "persistentvolumes" ? objectOf(kv) as PersistentVolume | null : null;
+      if (volume?.status?.phase !== "Bound" || (volume.metadata?.annotations?.[diskLabel] ?? "") !== machine) continue;
+      const handle = localVolumeHandle(volume);
+      if (handle !== undefined) handles.push(handle);
+    }
+  });
+  return handles;
 }
 
 interface JoinedNode {
@@ -75,7 +94,6 @@ export class ObjectRewriter {
   readonly localVolumes = new Map<string, string>();
   /** The names of the PersistentVolumes whose data lie outside the cluster's directory. */
   readonly externalVolumes = new Set<string>();
-  hasEncryptedObjects = false;
   readonly #target: RewriteTarget;
 
   constructor(target: RewriteTarget) {
@@ -84,7 +102,6 @@ export class ObjectRewriter {
 
   rewrite(kv: KeyValue): Uint8Array {
     const [resource, { joined }] = [resourceOf(kv), this.#target];
-    this.hasEncryptedObjects ||= fromUtf8(kv.value.subarray(0, encryptionPrefix.length)) === encryptionPrefix;
     // The apiserver has validated what it stored.
     if (resource === "pods") return this.#notReady(objectOf(kv) as Pod | null) ?? kv.value;
     if (resource === "persistentvolumes") return this.#moved(objectOf(kv) as PersistentVolume | null) ?? kv.value;

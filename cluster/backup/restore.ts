@@ -23,7 +23,7 @@ import type { Backup } from "./archive.ts";
 import * as exchange from "../lifecycle/exchange.ts";
 import { runFileJob } from "./file_jobs.ts";
 import { entryNames, type Manifest } from "./format.ts";
-import { readRestoredStore, restoreWarnings, seedMembers } from "./restored_store.ts";
+import { completeVolumes, readRestoredStore, seedMembers } from "./restored_store.ts";
 import { findImages, liesInCluster } from "./save.ts";
 
 export interface RestoreOptions extends BringUpOptions {
@@ -148,10 +148,10 @@ async function stage(
   const store = await readRestoredStore(saved, spec, platform);
   await seedMembers(staging, spec, store, platform);
   const isCopy = resolve(manifest.directory) !== dataDirectory(spec.name);
-  for (const line of restoreWarnings(store, { spec, root: staging, isCopy })) log(line);
+  for (const line of await completeVolumes(store, { spec, root: staging, isCopy }, platform)) log(line);
   await writeSpec(staging, spec);
-  // They must name the address, which may be a new one.
-  if (spec.listen !== undefined) await completeIdentities(spec, staging);
+  // The backup may lack a certificate, or its certificates may lack the machine's new address.
+  await completeIdentities(spec, staging);
   const differing = async () => {
     const here = await findImages(manifest.images.map(({ name }) => name), platform);
     return manifest.images.filter((image) => !here.some(({ name, id }) => name === image.name && id === image.id));

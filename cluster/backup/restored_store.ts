@@ -1,4 +1,5 @@
 /** The part of a restore that snapshots and backups share: from a saved store to the state of a cluster's members. */
+import { createLocalVolumes } from "../../controllers/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { readState, type RestoredState, seedMember } from "../../store/mod.ts";
 import { memberDirectory, storeIdOf } from "../components/store_data.ts";
@@ -52,16 +53,18 @@ export async function seedMembers(
 }
 
 /**
- * Says which data the restored objects refer to and the restore has not brought.
+ * Creates the volumes that the restore has not brought, empty, and returns warnings about all data that it lacks.
  * @param root holds the restored cluster's `volumes/` @param isCopy the saved cluster may still run beside this one
  */
-export function restoreWarnings(
+export async function completeVolumes(
   { objects }: RestoredStore,
   { spec, root, isCopy }: { readonly spec: ClusterSpec; readonly root: string; readonly isCopy: boolean },
-): string[] {
+  { disk }: Platform,
+): Promise<string[]> {
   const missing = [...objects.localVolumes].filter(([handle]) => !exists(`${root}/${layout.volumes}/${handle}`));
   const on = (isHere: boolean) =>
     missing.flatMap(([handle, machine]) => (machine === (spec.joined?.node ?? "")) === isHere ? [handle] : []);
+  for (const handle of on(true)) await createLocalVolumes(disk, `${root}/${layout.volumes}`).make(handle);
   const about = (names: readonly string[], sentence: string) =>
     names.length === 0 ? [] : [`${sentence}: ${names.slice(0, 5).join(", ")}${names.length > 5 ? ", ..." : ""}`];
   return [
@@ -71,8 +74,5 @@ export function restoreWarnings(
       isCopy ? [...objects.externalVolumes] : [],
       "These PersistentVolumes lie outside the cluster, so this one shares their data with the saved one",
     ),
-    ...objects.hasEncryptedObjects && spec.apiServer?.encryption !== true
-      ? ["Some objects are encrypted, and cannot be read until this cluster has their key: see docs/security.md"]
-      : [],
   ];
 }

@@ -15,6 +15,7 @@ import { latestLog } from "../reshape/recover.ts";
 import { requireSpec } from "../spec_file.ts";
 import { appendDocument, appendStream, chunksOf, looksLikeBackup, seal } from "./archive.ts";
 import { finishExchange } from "../lifecycle/exchange.ts";
+import { missingVolumes, requireKeys } from "./completeness.ts";
 import { runFileJob } from "./file_jobs.ts";
 import { entryNames, formatVersion, type Manifest } from "./format.ts";
 import { imageNames } from "./objects.ts";
@@ -28,6 +29,8 @@ export interface SaveRequest {
   /** Absolute. */
   readonly path: string;
   readonly withImages: boolean;
+  /** Receives a warning about a lost volume. Absent: such a save fails, as does one that would replace an earlier backup. */
+  readonly onWarning?: (line: string) => void;
   /** Is told the file that is being written, which an interrupted caller removes. */
   readonly onDraft?: (path: string) => void;
 }
@@ -40,6 +43,7 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   await finishExchange(name, platform);
   const spec = await requireSpec(name);
   await requireSavable(spec);
+  requireKeys(spec);
   // Named after the cluster, whose lock is held: the next save replaces what a killed one has left.
   const draft = `${path}.${spec.clusterId.slice(0, 8)}.tmp`;
   const snapshot = `${dataDirectory(name)}/${layout.run}/backup.snap`;
@@ -50,6 +54,16 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
       throw usageError(`Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
     });
     const manifest = await copyPaused({ name, draft, snapshot, withImages }, platform);
+    const lost = (await missingVolumes(spec, snapshot, platform)).slice(0, 5).join(", ");
+    if (lost !== "") {
+      const message = `The directories of bound volumes are missing: ${lost}`;
+      if (request.onWarning === undefined || (exists(path) && looksLikeBackup(path))) {
+        throw failedError(message, {
+          hint: "an earlier backup may have their data: restore it, save to a new file, or delete their claims",
+        });
+      }
+      request.onWarning(message);
+    }
     if (manifest.withImages) await appendImages(draft, manifest, await openImageStore(platform));
     seal(draft);
     await Deno.rename(draft, path);
@@ -71,10 +85,13 @@ async function requireTarget(path: string, name: string): Promise<string> {
   if (present !== null && !(present.isFile && (present.size === 0 || looksLikeBackup(path)))) {
     throw usageError(`Cannot save to ${path}: it exists, and is not a backup`);
   }
-  if (await liesInCluster(real ?? path, name)) {
-    throw usageError(`Cannot save to ${path}: it is in the cluster's own directory, which down removes`);
-  }
+  await requireOutsideCluster(real ?? path, name);
   return real ?? path;
+}
+
+export async function requireOutsideCluster(path: string, name: string): Promise<void> {
+  if (!await liesInCluster(path, name)) return;
+  throw usageError(`Cannot save to ${path}: it is in the cluster's own directory, which down removes`);
 }
 
 export async function liesInCluster(path: string, name: string): Promise<boolean> {

@@ -171,6 +171,11 @@ function checked(what: string, check: () => unknown): void {
   }
 }
 
+/** Returns the files that these options need, relative to the cluster's directory. */
+export function configPaths(options: ApiServerOptions): string[] {
+  return Object.entries(files).filter(([option]) => option in options).map(([, file]) => `${layout.config}/${file}`);
+}
+
 /** In the cluster's directory. */
 export const encryptionPath = `${layout.config}/${files.encryption}`;
 

@@ -156,3 +156,39 @@ Deno.test("a volume, a snapshot and a backup of ac49c45b open whole, also in ano
   await other.until("the restored pod has written to the restored volume", async () => starts(other) === 2);
   assert.equal(starts(test), 2);
 });
+
+Deno.test("what cannot be restored is not saved over a good backup, and what cannot be decrypted is not restored", async () => {
+  await using test = await TestHome.make();
+  const [directory, snapshot, backup, keys] = ["clusters/default", "snap", "backup", "keys"]
+    .map((name) => `${test.home}/${name}`) as [string, string, string, string];
+  async function run(expected: RegExp | null, ...args: string[]): Promise<string> {
+    const { code, stderr } = await test.cluster(args);
+    assert.ok(expected === null ? code === 0 : code !== 0 && expected.test(stderr), `${args}: exit ${code} ${stderr}`);
+    return stderr;
+  }
+  const shape = ["--control-planes", "1", "--workers", "1", "--runtime", "hollow"];
+  await run(null, "up", ...shape, "--encrypt-secrets");
+  await test.ok("create", "secret", "generic", "s", "--from-literal=key=1");
+  await Deno.writeTextFile(`${test.home}/writer.yaml`, writer);
+  await test.ok("apply", "-f", `${test.home}/writer.yaml`);
+  await test.ok("wait", "pvc/data", "--for=jsonpath={.status.phase}=Bound", "--timeout=120s");
+  await run(/cluster's own directory/, "snapshot", "save", `${directory}/snap`);
+  await run(null, "snapshot", "save", snapshot);
+  await run(null, "stop");
+  await run(null, "backup", "save", backup);
+  const good = await Deno.readFile(backup);
+  await Deno.remove(`${directory}/volumes`, { recursive: true });
+  await run(/bound volumes are missing/, "backup", "save", backup);
+  assert.match(await run(null, "backup", "save", `${backup}2`), /bound volumes are missing/);
+  await Deno.remove(`${directory}/pki/sa.key`);
+  await Deno.rename(`${directory}/config/encryption.yaml`, keys);
+  await run(/lacks pki\/sa.key, config\/encryption.yaml/, "backup", "save", backup);
+  assert.deepEqual(await Deno.readFile(backup), good);
+  await run(null, "down");
+
+  await run(/no key of this cluster decrypts \/registry\/secrets/, "snapshot", "restore", snapshot, ...shape);
+  await run(null, "snapshot", "restore", snapshot, ...shape, "--encryption-provider-config", keys);
+  assert.equal(await test.ok("get", "secret", "s", "-o", "jsonpath={.data.key}"), btoa("1"));
+  await run(null, "backup", "save", backup);
+  await run(null, "down");
+});
