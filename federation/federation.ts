@@ -8,7 +8,7 @@ import { type FederationDeps, Scope } from "./context.ts";
 import { managerName } from "./core/names.ts";
 import { hubObjects } from "./definitions/mod.ts";
 import { startExecutors } from "./executor.ts";
-import { observeHub, resumeWatches } from "./hub.ts";
+import { observeHub } from "./hub.ts";
 import { clusterIdOf } from "./inventory.ts";
 import { maxRetryMs } from "./limits.ts";
 import { startMembers } from "./members.ts";
@@ -34,10 +34,7 @@ export function startFederation(deps: FederationDeps): Component {
     startExecutors(observed);
     startRebalancer(observed);
     startMultiClusterServices({ hub, hubId: id, members, scope }, deps);
-    const reinstall = scope.queue(1, async () => {
-      await install(deps, hub, scope.signal);
-      await resumeWatches(observed);
-    });
+    const reinstall = scope.queue(1, async () => void await install(deps, hub, scope.signal));
     observed.templates.subscribeUndefined(({ spec }) => spec.group.endsWith(".karmada.io") && reinstall.add(""));
   }
 

@@ -15,7 +15,7 @@ import type { OverridePolicy, PropagationPolicy, ResourceBinding, Work } from ".
 /** A namespaced kind and its cluster-scoped counterpart. */
 export class KindPair<T extends KubeObject> {
   readonly informers: readonly [Informer<T>, Informer<T>];
-  readonly infos: readonly [ResourceInfo, ResourceInfo];
+  readonly #infos: readonly [ResourceInfo, ResourceInfo];
 
   constructor(
     scope: Scope,
@@ -23,12 +23,12 @@ export class KindPair<T extends KubeObject> {
     infos: readonly [ResourceInfo, ResourceInfo],
     options: InformerOptions<T>,
   ) {
-    this.infos = infos;
+    this.#infos = infos;
     this.informers = [scope.inform(client, infos[0], options), scope.inform(client, infos[1], options)];
   }
 
   info(namespace: string | undefined): ResourceInfo {
-    return this.infos[namespace ? 0 : 1];
+    return this.#infos[namespace ? 0 : 1];
   }
 
   informer(namespace: string | undefined): Informer<T> {
@@ -108,17 +108,6 @@ export async function observeHub(
   const informers = [...hub.policies.informers, ...hub.overrides.informers, ...hub.bindings.informers, hub.works];
   await Promise.all([hub.templates, ...informers].map(({ synced }) => synced));
   return hub;
-}
-
-/** Opens the watches on the federation's kinds again. One that outlives its CRD shows nothing of the next CRD's objects. */
-export async function resumeWatches({ client, members, policies, overrides, bindings, works }: Hub): Promise<void> {
-  // The list fails, and the caller retries, until the kind is served again.
-  const lists = await Promise.all(
-    [resources.clusters, resources.works, ...[policies, overrides, bindings].flatMap((pair) => pair.infos)]
-      .map((info) => client.list(info, { limit: 1 })),
-  );
-  const informers = [members.clusters, works, ...policies.informers, ...overrides.informers, ...bindings.informers];
-  await Promise.all(informers.map((informer, i) => informer.reaches(lists[i]?.metadata.resourceVersion ?? "")));
 }
 
 /** The key of the Work's template, or none for a Work that the hub did not make. */
