@@ -83,7 +83,8 @@ async function loadImage(image: string, engines: readonly string[], archive: str
     // Podman calls its own builds localhost/NAME. An engine's ID may also be that of an index, which is not kept.
     return await withImages(async (store) => {
       const loaded = await store.find(id);
-      if (loaded !== null && loaded.id !== (await store.find(image))?.id && !id.includes(image)) {
+      const isNamedById = /^(sha256:)?[0-9a-f]{12,}$/.test(image) && id.includes(image);
+      if (loaded !== null && loaded.id !== (await store.find(image))?.id && !isNamedById) {
         await store.tag(id, image);
       }
     });

@@ -10,12 +10,12 @@ name: demo.v1
 nodes: [{ role: control-plane }, { role: worker }, { role: worker, labels: { tier: b } }]
 `;
 
-/** Stands in for Docker: it has the one image, and needs no daemon. */
+/** Stands in for Docker: it has the one image, also under any name of one letter, and needs no daemon. */
 const docker = (archive: string) =>
   `#!/bin/sh
 case "$*" in
-  "image inspect -f {{ .Id }} busybox:test") echo "sha256:$(tar -xOf ${archive} config.json | sha256sum | cut -c-64)" ;;
-  "save -o "*" busybox:test") cp ${archive} "$3" ;;
+  "image inspect -f {{ .Id }} "?|"image inspect -f {{ .Id }} busybox:test") echo "sha256:$(tar -xOf ${archive} config.json | sha256sum | cut -c-64)" ;;
+  "save -o "*" "?|"save -o "*" busybox:test") cp ${archive} "$3" ;;
   *" unreachable:1") echo "Cannot connect to the Docker daemon" >&2; exit 1 ;;
   *) echo "No such image" >&2; exit 1 ;;
 esac
@@ -68,6 +68,9 @@ asRootInOwnNetwork(import.meta.url, () => {
         (await kind("load", "docker-image", "other:1")).stderr,
         /^ERROR: image: "other:1" not present locally/,
       );
+      // The archive has another name, as Podman's has, and this name is a part of every ID.
+      succeeded(await kind("load", "docker-image", "a"));
+      assert.match(succeeded(await kind("load", "docker-image", "a")), /already present/);
       await test.clusterOk("image", "tag", "busybox:test", "unreachable:1");
       const stale = await kind("load", "docker-image", "unreachable:1");
       assert.deepEqual([stale.code, /Cannot connect to the Docker daemon/.test(stale.stderr)], [1, true], stale.stderr);
