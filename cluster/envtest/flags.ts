@@ -34,6 +34,8 @@ const harmless =
 /** Settings that forbid or protect something. A test of such a rule must not pass because the rule was ignored. */
 const restricting =
   /^((authorization-config|authorization-policy-file|authorization-webhook-config-file|admission-control-config-file|encryption-provider-config)=.+|allow-privileged=(false|f|0))$/i;
+/** A term of `--runtime-config` that switches a stable API off. Alpha and beta versions are off anyway. */
+const disabledApi = /^(([\w.-]+\/)?v\d+(\/\w+)?|api\/(all|ga))=false$/i;
 const authorizationModes = ["RBAC", "Node", "AlwaysAllow"];
 /** Upstream's plug-ins that refuse requests, are off by default, and do not exist here. */
 const restrictingPlugins = [
@@ -75,7 +77,7 @@ export interface ApiServerFlags {
 
 export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
   const flags = parseFlags(args);
-  const list = (name: FlagName) =>
+  const list = (name: FlagName | "runtime-config") =>
     (flags.get(name) ?? []).flatMap((value) => value.split(",")).map((each) => each.trim()).filter(Boolean);
   // Values are left out, since an unknown flag may hold a secret.
   const warnings = [...flags]
@@ -91,6 +93,7 @@ export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
   const modes = list("authorization-mode");
   const refusals = [
     ...[...flags].flatMap(([name, values]) => restricting.test(`${name}=${values.at(-1)}`) ? [`--${name}`] : []),
+    ...list("runtime-config").filter((term) => disabledApi.test(term)).map((term) => `--runtime-config=${term}`),
     ...list("enable-admission-plugins").filter((name) => restrictingPlugins.includes(name)),
     // RBAC would otherwise allow what these modes do not.
     ...modes.length === 0 || modes.some((mode) => ["RBAC", "AlwaysAllow"].includes(mode))

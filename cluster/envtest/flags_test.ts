@@ -42,9 +42,11 @@ Deno.test("readApiServerFlags() refuses a restriction that would not be enforced
       "--authorization-config=/a.yaml",
       "--authorization-mode=AlwaysDeny",
       "--allow-privileged=false",
+      "--runtime-config=api/alpha=true,batch/v1=false",
       "--admission-control-config-file=/a.yaml",
       "--enable-admission-plugins=NodeRestriction,PodNodeSelector",
     ]
   ) assert.match(refusals(flag).join(), /cannot be enforced here/, flag);
   assert.deepEqual(refusals("--authorization-mode=Node,RBAC", "--allow-privileged=true", "--event-ttl=1h"), []);
+  assert.deepEqual(refusals("--runtime-config=api/all=true,batch/v2alpha1=false"), []);
 });
