@@ -1,7 +1,7 @@
-import { writeAssets } from "../cluster/envtest/assets.ts";
-import { EnvtestDriver } from "../cluster/envtest/testing.ts";
-import { failedError } from "../cluster/errors.ts";
-import { findOnPath } from "../cluster/host/find_program.ts";
+import { writeAssets } from "../cluster/compat/envtest/assets.ts";
+import { EnvtestDriver } from "../cluster/compat/envtest/testing.ts";
+import { failedError } from "../cluster/system/errors.ts";
+import { findOnPath } from "../cluster/system/find_program.ts";
 import { describeMachine, type Machine } from "./machine.ts";
 
 export interface EnvtestResult {

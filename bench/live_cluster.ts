@@ -7,9 +7,9 @@ import {
   toolPlatform,
 } from "../cluster/mod.ts";
 import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../client/mod.ts";
-import { askComponent } from "../cluster/components/component_socket.ts";
-import { dataDirectory, layout } from "../cluster/home.ts";
-import { exitCode } from "../cluster/errors.ts";
+import { askComponent } from "../cluster/host/supervisor/component_socket.ts";
+import { dataDirectory, layout } from "../cluster/directory/home.ts";
+import { exitCode } from "../cluster/system/errors.ts";
 import { apiServerUrls } from "../cluster/model/topology.ts";
 import type { Platform, TlsIdentity } from "../platform/mod.ts";
 import { cpuSeconds } from "./machine.ts";

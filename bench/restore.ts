@@ -2,10 +2,10 @@
 import { stringify } from "yaml";
 import { fetchedTool, kubectlTool } from "../cli/npm_tools.ts";
 import { fromUtf8 } from "../base/bytes.ts";
-import { failedError } from "../cluster/errors.ts";
-import { findOnPath } from "../cluster/host/find_program.ts";
+import { failedError } from "../cluster/system/errors.ts";
+import { findOnPath } from "../cluster/system/find_program.ts";
 import { engineFlags } from "../cluster/model/engine_flags.ts";
-import { denoRun, ownProgram } from "../cluster/program.ts";
+import { denoRun, ownProgram } from "../cluster/directory/program.ts";
 import { dockerArchive } from "../containers/images/testing.ts";
 import { busybox, makeBusyboxRoot } from "../containers/launch/testing.ts";
 import { describeMachine } from "./machine.ts";

@@ -1,12 +1,14 @@
-import { verifyBackup } from "../cluster/backup/archive.ts";
-import { restoreCluster, type RestoreOptions, waitForPods } from "../cluster/backup/restore.ts";
-import { saveCluster } from "../cluster/backup/save.ts";
-import { notReadyError, usageError } from "../cluster/errors.ts";
-import { mayExist } from "../cluster/host/files.ts";
-import { contextName } from "../cluster/kubeconfig/kubeconfig_file.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
-import { absolute } from "../cluster/user_file.ts";
+import {
+  restoreCluster,
+  type RestoreOptions,
+  saveCluster,
+  verifyBackup,
+  waitForPods,
+} from "../cluster/operations/backup/mod.ts";
+import { absolute, mayExist, notReadyError, usageError } from "../cluster/system/mod.ts";
+import { contextName } from "../cluster/host/kubeconfig/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { megabytes, note, ok } from "./output.ts";
 import { told } from "./snapshot.ts";
 import { fetchImages, onInterrupt, show } from "./up.ts";

@@ -1,9 +1,9 @@
 /** `cluster backup schedule` and `cluster backup list`. */
-import { backupDirectory, scheduledBackups } from "../cluster/backup/schedule.ts";
-import { failedError, usageError } from "../cluster/errors.ts";
-import { liveControl } from "../cluster/lifecycle/lifecycle.ts";
-import { changeSettings } from "../cluster/machines/follower.ts";
-import type { BackupSchedule, ClusterSpec } from "../cluster/model/spec.ts";
+import { backupDirectory, scheduledBackups } from "../cluster/operations/backup/mod.ts";
+import { failedError, usageError } from "../cluster/system/mod.ts";
+import { liveControl } from "../cluster/operations/control/mod.ts";
+import { changeSettings } from "../cluster/operations/machines/mod.ts";
+import type { BackupSchedule, ClusterSpec } from "../cluster/model/mod.ts";
 import { megabytes, ok, print, progress, table } from "./output.ts";
 
 const minIntervalMs = 60_000;

@@ -1,10 +1,8 @@
-import { notReadyError } from "../cluster/errors.ts";
-import type { ComponentStatus } from "../cluster/supervisor/control.ts";
-import { dataDirectory } from "../cluster/home.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { isStopped, pauseProcess, resumeProcess } from "../cluster/host/process_state.ts";
-import { signalProcess } from "../cluster/host/processes.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { notReadyError, signalProcess } from "../cluster/system/mod.ts";
+import { type ComponentStatus, isStopped, pauseProcess, resumeProcess } from "../cluster/host/supervisor/mod.ts";
+import { dataDirectory } from "../cluster/directory/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { ok } from "./output.ts";
 import { componentStatuses } from "./status.ts";
 

@@ -1,13 +1,18 @@
 import type { LinkCondition } from "../platform/faults/mod.ts";
 import type { Platform } from "../platform/mod.ts";
-import { disarmNoSpace } from "../cluster/reshape/alarms.ts";
-import { describeFaults, describeLinks, resolveNames, resolveSides, rulesBetween } from "../cluster/faults/names.ts";
-import type { FaultChange } from "../cluster/faults/table.ts";
-import { askFaults, liveControl, requireRunning, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { processesOf } from "../cluster/model/topology.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { disarmNoSpace } from "../cluster/operations/reshape/mod.ts";
+import {
+  describeFaults,
+  describeLinks,
+  type FaultChange,
+  resolveNames,
+  resolveSides,
+  rulesBetween,
+} from "../cluster/host/faults/mod.ts";
+import { askFaults, liveControl, requireRunning } from "../cluster/operations/control/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { type ClusterSpec, definitionOf, processesOf } from "../cluster/model/mod.ts";
 import { note, ok } from "./output.ts";
-import { definitionOf } from "../cluster/model/components.ts";
 
 /** The owner of faults that the command line sets. `heal` removes these and all others. */
 const owner = "user";
@@ -58,7 +63,7 @@ export async function chaosHeal(spec: ClusterSpec): Promise<void> {
 async function endNoSpace(spec: ClusterSpec, platform: Platform): Promise<void> {
   // Loaded here: no other command of these has need of the store's client.
   const [{ withStore }, { StoreError }] = await Promise.all([
-    import("../cluster/reshape/members.ts"),
+    import("../cluster/operations/reshape/mod.ts"),
     import("../store/mod.ts"),
   ]);
   try {

@@ -1,11 +1,8 @@
 /** `chaos run machine-loss`: where its machines live, and how they go again. */
 import { resolve } from "node:path";
-import { failedError } from "../cluster/errors.ts";
-import { ensureHome } from "../cluster/home.ts";
-import { findOnPath } from "../cluster/host/find_program.ts";
-import { onSignals } from "../cluster/host/processes.ts";
-import { engineFlags } from "../cluster/model/engine_flags.ts";
-import { denoRun, ownProgram } from "../cluster/program.ts";
+import { failedError, findOnPath, onSignals } from "../cluster/system/mod.ts";
+import { denoRun, ensureHome, ownProgram } from "../cluster/directory/mod.ts";
+import { engineFlags } from "../cluster/model/mod.ts";
 import { Network, removeMachines } from "../experiments/machines.ts";
 import { note } from "./output.ts";
 

@@ -1,8 +1,7 @@
-import { absolute } from "../cluster/user_file.ts";
+import { absolute, exitCode } from "../cluster/system/mod.ts";
 import { nemesisText, progressLine } from "../experiments/nemesis/report_text.ts";
 import { runNemesis } from "../experiments/nemesis/run.ts";
-import { exitCode } from "../cluster/errors.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { borrowCluster, type ChaosRunOptions, interruptible } from "./chaos_run.ts";
 import { note, print } from "./output.ts";
 

@@ -1,5 +1,4 @@
-import { onSignals } from "../cluster/host/processes.ts";
-import { absolute } from "../cluster/user_file.ts";
+import { absolute, CliError, exitCode, onSignals, usageError } from "../cluster/system/mod.ts";
 import { analyse, type Recording } from "../experiments/analysis.ts";
 import { apiSubject } from "../experiments/api_subject.ts";
 import { compare, comparisonText } from "../experiments/comparison.ts";
@@ -12,12 +11,10 @@ import { reportText } from "../experiments/report_text.ts";
 import { storeSubject } from "../experiments/store_subject.ts";
 import type { Subject } from "../experiments/subject.ts";
 import type { Platform } from "../platform/mod.ts";
-import { createCluster, removeCluster } from "../cluster/lifecycle/bring_up.ts";
-import { CliError, exitCode, usageError } from "../cluster/errors.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { checkName, readSpec } from "../cluster/spec_file.ts";
-import type { ClusterSpec, StoreBug } from "../cluster/model/spec.ts";
-import { type TimerProfile, timersOf } from "../cluster/model/timers.ts";
+import { createCluster, removeCluster } from "../cluster/operations/lifecycle/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { checkName, readSpec } from "../cluster/directory/mod.ts";
+import { type ClusterSpec, type StoreBug, type TimerProfile, timersOf } from "../cluster/model/mod.ts";
 import { reexecInOwnNetwork, withNetwork } from "./chaos_machines.ts";
 import { note, ok, print, progress } from "./output.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { CliError, exitCode } from "../cluster/system/errors.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { checkMadeFor } from "./chaos_run.ts";
 

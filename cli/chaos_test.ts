@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { ComponentStatus } from "../cluster/supervisor/control.ts";
+import type { ComponentStatus } from "../cluster/host/supervisor/control.ts";
 import { selectComponent } from "./chaos.ts";
 
 function component(name: string, kind: string, more: Partial<ComponentStatus> = {}): ComponentStatus {

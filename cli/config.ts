@@ -1,14 +1,21 @@
-import { readConfiguration } from "../cluster/config/read.ts";
-import { type ConfigurationRecord, decodeRecord, emptyRecord, encodeRecord } from "../cluster/config/record.ts";
-import { alignNodes, resolve, type Resolved } from "../cluster/config/resolve.ts";
-import { schemaOf } from "../cluster/config/schema.ts";
-import { type ClusterExtras, type Configuration, noExtras } from "../cluster/config/types.ts";
-import { shownValues, viewOf } from "../cluster/config/view.ts";
-import type { Flags, Sources } from "../cluster/flag_types.ts";
-import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../cluster/home.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
-import { requireSpec } from "../cluster/spec_file.ts";
-import { readBounded, readUserBytes } from "../cluster/user_file.ts";
+import { readConfiguration, schemaOf, shownValues, viewOf } from "../cluster/compat/config/mod.ts";
+import {
+  alignNodes,
+  type ClusterExtras,
+  type ClusterSpec,
+  type Configuration,
+  type ConfigurationRecord,
+  decodeRecord,
+  emptyRecord,
+  encodeRecord,
+  type Flags,
+  noExtras,
+  resolve,
+  type Resolved,
+  type Sources,
+} from "../cluster/model/mod.ts";
+import { dataDirectory, layout, requireSpec } from "../cluster/directory/mod.ts";
+import { readBounded, readTextIfPresent, readUserBytes, writeTextAtomic } from "../cluster/system/mod.ts";
 import { note, print } from "./output.ts";
 
 /** `cluster up -f` and `cluster config`: what a cluster is to be, and who says so. */

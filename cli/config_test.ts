@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { readConfiguration } from "../cluster/config/read.ts";
-import { schemaOf } from "../cluster/config/schema.ts";
+import { readConfiguration } from "../cluster/compat/config/read.ts";
+import { schemaOf } from "../cluster/compat/config/schema.ts";
 import { defaultsOf, runVerb } from "./frame.ts";
 import { configurable } from "./up_flags.ts";
 import { up } from "./verbs/up.ts";

@@ -3,18 +3,16 @@ import type { KubeObject } from "../api/meta.ts";
 import { pods } from "../api/resources.ts";
 import { fullName, parseImage } from "../base/image_name.ts";
 import { isNotFound } from "../client/mod.ts";
-import { notReadyError, usageError } from "../cluster/errors.ts";
+import { notReadyError, usageError } from "../cluster/system/mod.ts";
 import { commitWritten, type Written, writtenChanges } from "../containers/mod.ts";
 import { findWritten } from "../kubelet/runtime/mod.ts";
 import { loadArchives } from "../platform/deno/mod.ts";
-import { adminClient } from "../cluster/api_access.ts";
-import { dataDirectory } from "../cluster/home.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { adminClient, toolPlatform } from "../cluster/host/access/mod.ts";
+import { dataDirectory } from "../cluster/directory/mod.ts";
+import { type ClusterSpec, runtimeOf } from "../cluster/model/mod.ts";
 import { withImages } from "./image.ts";
 import { ok, print } from "./output.ts";
 import { printable } from "./printable.ts";
-import { runtimeOf } from "../cluster/model/runtimes.ts";
 
 /** `cluster container`: the read-write layer of a pod's container. */
 

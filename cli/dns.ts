@@ -1,10 +1,9 @@
 import { lookUp, type LookupResult } from "../addons/dns/mod.ts";
-import { notReadyError, usageError } from "../cluster/errors.ts";
+import { notReadyError, usageError } from "../cluster/system/mod.ts";
 import { NetworkError } from "../platform/mod.ts";
-import { hasDns } from "../cluster/addons.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { dnsServiceAddress } from "../cluster/model/addresses.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { hasDns } from "../cluster/host/addons/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { type ClusterSpec, dnsServiceAddress } from "../cluster/model/mod.ts";
 import { note, print } from "./output.ts";
 import { printable } from "./printable.ts";
 

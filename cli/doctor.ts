@@ -1,12 +1,15 @@
-import { clusterChecks } from "../cluster/doctor/cluster_checks.ts";
-import { judgeAll, type NamedFinding } from "../cluster/doctor/finding.ts";
-import { machineChecks } from "../cluster/doctor/machine_checks.ts";
-import { readClusters } from "../cluster/doctor/read_clusters.ts";
-import { readMachine } from "../cluster/doctor/read_machine.ts";
-import { type ExitCode, exitCode } from "../cluster/errors.ts";
-import { displacements } from "../cluster/lifecycle/displaced.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { UpRequest } from "../cluster/lifecycle/provision.ts";
+import {
+  clusterChecks,
+  judgeAll,
+  machineChecks,
+  type NamedFinding,
+  readClusters,
+  readMachine,
+} from "../cluster/operations/doctor/mod.ts";
+import { type ExitCode, exitCode } from "../cluster/system/mod.ts";
+import { displacements } from "../cluster/operations/control/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import type { UpRequest } from "../cluster/operations/lifecycle/mod.ts";
 import { print, progress, table } from "./output.ts";
 
 /** `cluster doctor`: what this machine lacks, and the command that brings it. */

@@ -1,8 +1,6 @@
-import { type Fix, planFixes } from "../cluster/doctor/fixes.ts";
-import { type ExitCode, exitCode, failedError } from "../cluster/errors.ts";
-import { accountOf, sudoCaller } from "../cluster/host/sudo.ts";
-import { hasSystemd } from "../cluster/host/systemd.ts";
-import { findOnPath } from "../cluster/host/find_program.ts";
+import { type Fix, planFixes } from "../cluster/operations/doctor/mod.ts";
+import { accountOf, type ExitCode, exitCode, failedError, findOnPath, sudoCaller } from "../cluster/system/mod.ts";
+import { hasSystemd } from "../cluster/host/runtime/mod.ts";
 import { bad, ok, print, progress } from "./output.ts";
 
 /** `cluster doctor --fix`: shows what it would change as root, asks, and changes it. */

@@ -1,12 +1,16 @@
-import { removeCluster, stopCluster } from "../cluster/lifecycle/bring_up.ts";
-import { DeadlineError } from "../cluster/deadlines.ts";
-import { clusterDirectories, directoryState } from "../cluster/directory.ts";
-import { homeDirectory } from "../cluster/home.ts";
-import { displacements } from "../cluster/lifecycle/displaced.ts";
-import { askSettledStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { balancerUrl } from "../cluster/model/addresses.ts";
-import { checkName, clusterNames, readSpec } from "../cluster/spec_file.ts";
-import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
+import { removeCluster, stopCluster } from "../cluster/operations/lifecycle/mod.ts";
+import { DeadlineError } from "../cluster/system/mod.ts";
+import {
+  checkName,
+  clusterDirectories,
+  clusterNames,
+  directoryState,
+  homeDirectory,
+  readSpec,
+} from "../cluster/directory/mod.ts";
+import { askSettledStatus, displacements } from "../cluster/operations/control/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { balancerUrl, type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";
 import { bad, note, ok, print, progress, table } from "./output.ts";
 
 /** Ends a cluster and removes all it made. @param name null: every cluster; one that fails does not spare the others */

@@ -1,12 +1,10 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { shellWord } from "../base/shell.ts";
-import { type Assets, writeAssets } from "../cluster/envtest/assets.ts";
-import { type EnvtestMode, modeVariable } from "../cluster/envtest/modes.ts";
-import { exitCode, usageError } from "../cluster/errors.ts";
-import { readTextIfPresent } from "../cluster/home.ts";
-import { findOnPath } from "../cluster/host/find_program.ts";
-import { ownProgram } from "../cluster/program.ts";
+import { type Assets, writeAssets } from "../cluster/compat/envtest/mod.ts";
+import { type EnvtestMode, modeVariable } from "../cluster/model/mod.ts";
+import { exitCode, findOnPath, readTextIfPresent, usageError } from "../cluster/system/mod.ts";
+import { ownProgram } from "../cluster/directory/mod.ts";
 import { runInForeground } from "./foreground.ts";
 import { note, print } from "./output.ts";
 

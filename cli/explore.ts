@@ -1,10 +1,16 @@
 import { items, record } from "../api/json_value.ts";
 import { errorMessage } from "../base/errors.ts";
-import type { EnvtestMode } from "../cluster/envtest/modes.ts";
-import { createTestKeys } from "../cluster/envtest/standalone.ts";
-import { CliError, exitCode, usageError } from "../cluster/errors.ts";
-import { onSignals } from "../cluster/host/processes.ts";
-import { readUserFile, requireWritableFile, writeUserFile } from "../cluster/user_file.ts";
+import type { EnvtestMode } from "../cluster/model/mod.ts";
+import { createTestKeys } from "../cluster/compat/envtest/mod.ts";
+import {
+  CliError,
+  exitCode,
+  onSignals,
+  readUserFile,
+  requireWritableFile,
+  usageError,
+  writeUserFile,
+} from "../cluster/system/mod.ts";
 import { explore } from "../experiments/explore/explore.ts";
 import { type Fault, readFault } from "../experiments/explore/faults.ts";
 import { operatorUser } from "../experiments/explore/injector.ts";

@@ -1,8 +1,8 @@
 import { dashed, numberBetween, unwrapped } from "../base/values/mod.ts";
-import { defaultWaitMs } from "../cluster/deadlines.ts";
-import type { StoreRequest } from "../cluster/components/store_options.ts";
-import type { Flag, Flags } from "../cluster/flag_types.ts";
-import { duration, objectName, path } from "../cluster/value_types.ts";
+import { defaultWaitMs } from "../cluster/system/mod.ts";
+import type { StoreRequest } from "../cluster/host/store/mod.ts";
+import type { Flag, Flags } from "../cluster/model/mod.ts";
+import { duration, objectName, path } from "../cluster/options/mod.ts";
 
 /** The flags that several verbs share. */
 
@@ -84,7 +84,7 @@ export function storeRequest(given: StoreRequest): StoreRequest {
   return { autoCompactionMode, autoCompactionRetention, quotaBackendBytes, corruptCheckTime };
 }
 
-export { duration, image, names, objectName, path, port, share, wholeNumber } from "../cluster/value_types.ts";
+export { duration, image, names, objectName, path, port, share, wholeNumber } from "../cluster/options/mod.ts";
 
 export function atMost(limit: number): (text: string) => number {
   return (text) => numberBetween(text, 1, limit);

@@ -1,5 +1,4 @@
-import { systemFailure, usageError } from "../cluster/errors.ts";
-import { onSignals } from "../cluster/host/processes.ts";
+import { onSignals, systemFailure, usageError } from "../cluster/system/mod.ts";
 
 /** Runs a program on this terminal, and resolves to its exit code. @param env in addition to this process's own */
 export async function runInForeground(

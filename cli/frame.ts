@@ -1,11 +1,17 @@
 import { Argument as Positional, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { omitUndefined } from "../base/objects.ts";
 import { dashed, parted, ValueError, withPlainDashes } from "../base/values/mod.ts";
-import type { Flag, Flags, Sources } from "../cluster/flag_types.ts";
+import type { Flag, Flags, Sources } from "../cluster/model/mod.ts";
 import { DiskError } from "../platform/mod.ts";
-import { stretchDeadlines } from "../cluster/deadlines.ts";
-import { CliError, exitCode, isSystemError, systemFailure, usageError } from "../cluster/errors.ts";
-import { readValue } from "../cluster/value_types.ts";
+import {
+  CliError,
+  exitCode,
+  isSystemError,
+  stretchDeadlines,
+  systemFailure,
+  usageError,
+} from "../cluster/system/mod.ts";
+import { readValue } from "../cluster/options/mod.ts";
 import { bad, note, print, progress } from "./output.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
 import { ownWord } from "./own_name.ts";

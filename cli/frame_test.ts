@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isSystemError, systemFailure } from "../cluster/errors.ts";
+import { isSystemError, systemFailure } from "../cluster/system/errors.ts";
 import { atMost } from "./flags.ts";
 import { dashed } from "../base/values/mod.ts";
 import { runVerb } from "./frame.ts";

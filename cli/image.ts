@@ -1,9 +1,8 @@
 import { ImageError, type ImageMaker, type ImageStore, type StoredImage } from "../containers/mod.ts";
-import { CliError, exitCode, failedError, usageError } from "../cluster/errors.ts";
-import { ensureHome } from "../cluster/home.ts";
-import { openImageStore } from "../cluster/images.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { writeUserFile } from "../cluster/user_file.ts";
+import { CliError, exitCode, failedError, usageError, writeUserFile } from "../cluster/system/mod.ts";
+import { ensureHome } from "../cluster/directory/mod.ts";
+import { openImageStore } from "../cluster/host/images/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { ok, print, progressLine, table } from "./output.ts";
 
 /** `cluster image`: the images of this machine's user, which every cluster's containers are started from. */

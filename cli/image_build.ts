@@ -1,11 +1,19 @@
 import { utf8 } from "../base/bytes.ts";
-import { onSignals } from "../cluster/host/processes.ts";
+import {
+  CliError,
+  exitCode,
+  failedError,
+  onSignals,
+  readBounded,
+  readUserBytes,
+  readUserFileIfPresent,
+  usageError,
+  userText,
+} from "../cluster/system/mod.ts";
 import { BuildError, buildImage, type BuildReport, createLauncher } from "../containers/mod.ts";
 import { loadArchives } from "../platform/deno/mod.ts";
-import { CliError, exitCode, failedError, usageError } from "../cluster/errors.ts";
-import { imageDirectory } from "../cluster/home.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { readBounded, readUserBytes, readUserFileIfPresent, userText } from "../cluster/user_file.ts";
+import { imageDirectory } from "../cluster/directory/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { withImages } from "./image.ts";
 import { note, ok, print, programOutput, progress } from "./output.ts";
 

@@ -1,18 +1,18 @@
 import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
-import { defaultWaitMs } from "../cluster/deadlines.ts";
-import { dataDirectory, layout } from "../cluster/home.ts";
-import { entriesOf } from "../cluster/host/files.ts";
-import { failedError, usageError } from "../cluster/errors.ts";
-import { joinCluster } from "../cluster/lifecycle/bring_up.ts";
-import { liveControl, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { refreshRoster } from "../cluster/machines/follower.ts";
-import type { MachineRow } from "../cluster/machines/overview.ts";
-import { removeMachine } from "../cluster/machines/removal.ts";
-import { isCertificateKey } from "../cluster/machines/shared_keys.ts";
-import { parseToken } from "../cluster/machines/token.ts";
-import { ownMachine } from "../cluster/model/roster.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { defaultWaitMs, entriesOf, failedError, usageError } from "../cluster/system/mod.ts";
+import { dataDirectory, layout } from "../cluster/directory/mod.ts";
+import { joinCluster } from "../cluster/operations/lifecycle/mod.ts";
+import { liveControl } from "../cluster/operations/control/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import {
+  isCertificateKey,
+  type MachineRow,
+  parseToken,
+  refreshRoster,
+  removeMachine,
+} from "../cluster/operations/machines/mod.ts";
+import { type ClusterSpec, ownMachine } from "../cluster/model/mod.ts";
 import { down } from "./down.ts";
 import { machinesText, readMachines } from "./machine.ts";
 import { note, ok, print, progress } from "./output.ts";

@@ -1,6 +1,6 @@
-import { dataDirectory, layout } from "../cluster/home.ts";
-import { findOnPath } from "../cluster/host/find_program.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { dataDirectory, layout } from "../cluster/directory/mod.ts";
+import { findOnPath } from "../cluster/system/mod.ts";
+import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { runInForeground } from "./foreground.ts";
 import { fetchedTool, kubectlTool } from "./npm_tools.ts";
 

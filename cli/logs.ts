@@ -1,7 +1,6 @@
-import { notReadyError } from "../cluster/errors.ts";
-import { dataDirectory, layout } from "../cluster/home.ts";
-import { processesOf } from "../cluster/model/topology.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { notReadyError } from "../cluster/system/mod.ts";
+import { dataDirectory, layout } from "../cluster/directory/mod.ts";
+import { type ClusterSpec, processesOf } from "../cluster/model/mod.ts";
 import { print } from "./output.ts";
 
 const followPollMs = 200;

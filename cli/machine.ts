@@ -1,9 +1,13 @@
-import { usageError } from "../cluster/errors.ts";
-import { liveControl } from "../cluster/lifecycle/lifecycle.ts";
-import { type MachineRow, machineRows, readOverview, survivalSentence } from "../cluster/machines/overview.ts";
-import { removeMachine } from "../cluster/machines/removal.ts";
-import { ownMachine } from "../cluster/model/roster.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { usageError } from "../cluster/system/mod.ts";
+import { liveControl } from "../cluster/operations/control/mod.ts";
+import {
+  type MachineRow,
+  machineRows,
+  readOverview,
+  removeMachine,
+  survivalSentence,
+} from "../cluster/operations/machines/mod.ts";
+import { type ClusterSpec, ownMachine } from "../cluster/model/mod.ts";
 import { note, ok, table } from "./output.ts";
 
 export async function readMachines({ name }: ClusterSpec): Promise<MachineRow[]> {

@@ -1,9 +1,9 @@
 import { isIpv4 } from "../api/names.ts";
-import { usageError } from "../cluster/errors.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
-import { whyNotHoldable } from "../cluster/network/virtual_ip.ts";
-import { changeAddresses } from "../cluster/reshape/addresses.ts";
+import { usageError } from "../cluster/system/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import type { ClusterSpec } from "../cluster/model/mod.ts";
+import { whyNotHoldable } from "../cluster/host/network/mod.ts";
+import { changeAddresses } from "../cluster/operations/reshape/mod.ts";
 import { note, ok } from "./output.ts";
 import { show } from "./up.ts";
 

@@ -1,4 +1,4 @@
-import { workerRuntimes } from "../cluster/model/runtimes.ts";
+import { workerRuntimes } from "../cluster/model/mod.ts";
 import type { ManualWords } from "./man.ts";
 
 /** The hand-written text of the man page. */

@@ -1,15 +1,15 @@
-import { liveControl } from "../cluster/lifecycle/lifecycle.ts";
+import { liveControl } from "../cluster/operations/control/mod.ts";
 import {
   addMember,
   type JoinOptions,
   listMembers,
   promoteMember,
   removeMember,
+  replaceListedMember,
   replaceMember,
-} from "../cluster/reshape/members.ts";
-import { reshape } from "../cluster/reshape/reshaping.ts";
-import { replaceListedMember } from "../cluster/reshape/several_machines.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+  reshape,
+} from "../cluster/operations/reshape/mod.ts";
+import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { ok, print, table } from "./output.ts";
 
 /** `cluster member`: who belongs to the store. */

@@ -1,10 +1,9 @@
 import type { EndpointSlice, Node, Service, ServicePort } from "../api/gen/types.ts";
 import { endpointSlices, nodes, services } from "../api/resources.ts";
 import type { RestClient } from "../client/types.ts";
-import { notReadyError, usageError } from "../cluster/errors.ts";
-import { onSignals, signalProcess } from "../cluster/host/processes.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { type ClusterSpec, isRootless } from "../cluster/model/spec.ts";
+import { notReadyError, onSignals, signalProcess, usageError } from "../cluster/system/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { type ClusterSpec, isRootless } from "../cluster/model/mod.ts";
 import { runningApi } from "./addons.ts";
 import { kubectlFor } from "./kubectl.ts";
 import { note, print } from "./output.ts";

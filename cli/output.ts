@@ -1,5 +1,5 @@
 import { alignColumns } from "../base/text_table.ts";
-import { writeAll } from "../cluster/host/files.ts";
+import { writeAll } from "../cluster/system/mod.ts";
 import { ownCommand, withOwnCommand } from "./own_name.ts";
 import { printable } from "./printable.ts";
 

@@ -1,6 +1,6 @@
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { recoverStore } from "../cluster/reshape/recover.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { recoverStore } from "../cluster/operations/reshape/mod.ts";
+import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { note, ok } from "./output.ts";
 import { start } from "./up.ts";
 

@@ -1,11 +1,10 @@
 import { dirname, resolve } from "node:path";
 import { loadUserModules } from "../platform/deno/mod.ts";
 import { LoadedPlugin, type ProfileSettings } from "../scheduler/mod.ts";
-import { refusalOf } from "../cluster/config/read.ts";
-import { Reading } from "../cluster/config/reading.ts";
-import { readSchedulerFormat } from "../cluster/config/scheduler_format.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { readUserFile } from "../cluster/user_file.ts";
+import { Reading, refusalOf } from "../cluster/compat/config/mod.ts";
+import { readSchedulerFormat } from "../cluster/compat/scheduler/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { readUserFile } from "../cluster/system/mod.ts";
 import { note } from "./output.ts";
 
 /** The profiles of a KubeSchedulerConfiguration; what has no meaning here is told. @throws CliError with every problem */

@@ -1,15 +1,18 @@
 /** `cluster service`: a systemd unit that starts the cluster at boot. */
 import { resolve } from "node:path";
 import { fromUtf8 } from "../base/bytes.ts";
-import { outputWithin } from "../cluster/deadlines.ts";
-import { failedError } from "../cluster/errors.ts";
-import { homeDirectory, layout, readTextIfPresent, writeTextAtomic } from "../cluster/home.ts";
-import { unitMarker, unitName, unitText } from "../cluster/host/service_unit.ts";
-import { hasSystemd, isLingering, managerCommand } from "../cluster/host/systemd.ts";
-import { kubeconfigPaths } from "../cluster/kubeconfig/files.ts";
-import { engineFlags } from "../cluster/model/engine_flags.ts";
-import { denoRun, ownProgram } from "../cluster/program.ts";
-import { checkName } from "../cluster/spec_file.ts";
+import { failedError, outputWithin, readTextIfPresent, writeTextAtomic } from "../cluster/system/mod.ts";
+import { checkName, denoRun, homeDirectory, layout, ownProgram } from "../cluster/directory/mod.ts";
+import {
+  hasSystemd,
+  isLingering,
+  managerCommand,
+  unitMarker,
+  unitName,
+  unitText,
+} from "../cluster/host/runtime/mod.ts";
+import { kubeconfigPaths } from "../cluster/host/kubeconfig/mod.ts";
+import { engineFlags } from "../cluster/model/mod.ts";
 import { note, ok, print, progress } from "./output.ts";
 
 const isUsers = Deno.uid() !== 0;

@@ -1,25 +1,22 @@
-import { requireDecryptable } from "../cluster/backup/completeness.ts";
 import {
   completeVolumes,
   readRestoredStore,
+  requireDecryptable,
+  requireOutsideCluster,
   type RestoredStore,
   seedMembers,
-} from "../cluster/backup/restored_store.ts";
-import { requireOutsideCluster } from "../cluster/backup/save.ts";
-import { finishExchange } from "../cluster/lifecycle/exchange.ts";
-import { failedError } from "../cluster/errors.ts";
-import { withStore } from "../cluster/reshape/members.ts";
-import { absolute } from "../cluster/user_file.ts";
+} from "../cluster/operations/backup/mod.ts";
+import { finishExchange } from "../cluster/operations/lifecycle/mod.ts";
+import { absolute, failedError } from "../cluster/system/mod.ts";
+import { withStore } from "../cluster/operations/reshape/mod.ts";
 import { type BackupSummary, readBackup, saveBackup, StoreError } from "../store/mod.ts";
 import { DiskError } from "../platform/mod.ts";
-import { lockLifecycle } from "../cluster/directory.ts";
-import { dataDirectory } from "../cluster/home.ts";
-import { askStatus, liveControl, requireRunning, stopProcesses, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { hasPodNetwork } from "../cluster/model/runtimes.ts";
-import { serviceCidr } from "../cluster/model/addresses.ts";
-import { requireOthersStopped } from "../cluster/machines/overview.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
-import { reseedStore } from "../cluster/components/store_data.ts";
+import { dataDirectory, lockLifecycle } from "../cluster/directory/mod.ts";
+import { askStatus, liveControl, requireRunning, stopProcesses } from "../cluster/operations/control/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { type ClusterSpec, hasPodNetwork, serviceCidr } from "../cluster/model/mod.ts";
+import { requireOthersStopped } from "../cluster/operations/machines/mod.ts";
+import { reseedStore } from "../cluster/host/store_client/mod.ts";
 import { note, print, progress } from "./output.ts";
 import { up, type UpOptions } from "./up.ts";
 

@@ -1,20 +1,25 @@
 import type { Lease } from "../api/gen/types.ts";
 import { leases } from "../api/resources.ts";
 import type { Platform } from "../platform/mod.ts";
-import { adminClient } from "../cluster/api_access.ts";
-import type { ComponentStatus } from "../cluster/supervisor/control.ts";
-import { externalStorePki } from "../cluster/components/external_store.ts";
-import { type HostProblem, hostProblems } from "../cluster/doctor/host_problems.ts";
-import { describeFaults } from "../cluster/faults/names.ts";
-import { dataDirectory, layout } from "../cluster/home.ts";
-import { askFaults, askSettledStatus, askStatus, type SupervisorStatus } from "../cluster/lifecycle/lifecycle.ts";
-import type { MachineRow } from "../cluster/machines/overview.ts";
-import { electionLeases } from "../cluster/model/components.ts";
-import { memberProblems } from "../cluster/components/member_problems.ts";
-import { balancerUrl } from "../cluster/model/addresses.ts";
-import { type Instance, instancesOf, instancesOfKind, processesOf } from "../cluster/model/topology.ts";
-import { residentBytes } from "../cluster/host/processes.ts";
-import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
+import { adminClient } from "../cluster/host/access/mod.ts";
+import type { ComponentStatus } from "../cluster/host/supervisor/mod.ts";
+import { externalStorePki, memberProblems } from "../cluster/host/store/mod.ts";
+import { type HostProblem, hostProblems } from "../cluster/operations/doctor/mod.ts";
+import { describeFaults } from "../cluster/host/faults/mod.ts";
+import { dataDirectory, layout } from "../cluster/directory/mod.ts";
+import { askFaults, askSettledStatus, askStatus, type SupervisorStatus } from "../cluster/operations/control/mod.ts";
+import type { MachineRow } from "../cluster/operations/machines/mod.ts";
+import {
+  balancerUrl,
+  type ClusterSpec,
+  electionLeases,
+  type Instance,
+  instancesOf,
+  instancesOfKind,
+  isWorkerOnly,
+  processesOf,
+} from "../cluster/model/mod.ts";
+import { residentBytes } from "../cluster/system/mod.ts";
 import type { ScheduledBackups } from "./backup_schedule.ts";
 import { megabytes, table } from "./output.ts";
 

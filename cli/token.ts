@@ -4,17 +4,27 @@ import { configMaps, secrets } from "../api/resources.ts";
 import { decodeBase64 } from "../base/base64.ts";
 import { fromUtf8 } from "../base/bytes.ts";
 import { isAlreadyExists, isNotFound } from "../client/mod.ts";
-import { adminClient } from "../cluster/api_access.ts";
-import { notReadyError, usageError } from "../cluster/errors.ts";
-import { dataDirectory, layout } from "../cluster/home.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { authorityHash } from "../cluster/machines/authority_hash.ts";
-import { signaturePrefix } from "../cluster/machines/discovery.ts";
-import { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "../cluster/machines/token.ts";
-import { clusterInfo, joinConfig, joinObjects, sharedSpec } from "../cluster/machines/join_objects.ts";
-import { collectKeys, encryptKeys, keyObjects } from "../cluster/machines/shared_keys.ts";
-import { hasOtherMachines } from "../cluster/model/addresses.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { adminClient, toolPlatform } from "../cluster/host/access/mod.ts";
+import { notReadyError, usageError } from "../cluster/system/mod.ts";
+import { dataDirectory, layout } from "../cluster/directory/mod.ts";
+import {
+  authorityHash,
+  clusterInfo,
+  collectKeys,
+  encryptKeys,
+  joinConfig,
+  joinObjects,
+  keyObjects,
+  newToken,
+  parseToken,
+  secretName,
+  sharedSpec,
+  signaturePrefix,
+  tokenNamespace,
+  tokenSecret,
+  tokenText,
+} from "../cluster/operations/machines/mod.ts";
+import { type ClusterSpec, hasOtherMachines } from "../cluster/model/mod.ts";
 import { poll } from "../platform/async/mod.ts";
 import { note, ok, print, table } from "./output.ts";
 
@@ -39,7 +49,7 @@ export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Pro
     throw usageError("A token with --control-plane opens all the cluster's keys, so its --ttl is at most 24h");
   }
   if (controlPlane) {
-    const { openToControlPlanes, reshape } = await import("../cluster/reshape/mod.ts");
+    const { openToControlPlanes, reshape } = await import("../cluster/operations/reshape/mod.ts");
     await reshape(spec.name, { waitMs, tell: note }, (it) => openToControlPlanes(it, Deno.hostname().toLowerCase()));
   }
   const platform = toolPlatform();

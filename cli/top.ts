@@ -1,9 +1,9 @@
 import { dig, items, text } from "../api/json_value.ts";
 import { parseInteger, parseMilli } from "../api/quantity.ts";
 import type { RestClient } from "../client/types.ts";
-import { notReadyError } from "../cluster/errors.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { notReadyError } from "../cluster/system/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { bar, sparkline } from "./charts.ts";
 import { runningApi } from "./addons.ts";
 import { print, redraw, table } from "./output.ts";

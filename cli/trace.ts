@@ -1,8 +1,7 @@
-import { notReadyError } from "../cluster/errors.ts";
+import { notReadyError, readTextIfPresent } from "../cluster/system/mod.ts";
 import type { OtlpSpan } from "../platform/tracing/mod.ts";
-import { dataDirectory, layout, readTextIfPresent } from "../cluster/home.ts";
-import { instancesOf } from "../cluster/model/topology.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { dataDirectory, layout } from "../cluster/directory/mod.ts";
+import { type ClusterSpec, instancesOf } from "../cluster/model/mod.ts";
 import { print, table } from "./output.ts";
 
 /** A span and the process that wrote it. */

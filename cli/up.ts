@@ -1,17 +1,27 @@
-import { onSignals } from "../cluster/host/processes.ts";
-import { createCluster, type CreateOptions, hasUserContext, resumeCluster } from "../cluster/lifecycle/bring_up.ts";
-import { readManifests } from "../cluster/config/bootstrap.ts";
-import { type ClusterExtras, type ImageSource, noExtras } from "../cluster/config/types.ts";
-import { exitCode, failedError } from "../cluster/errors.ts";
-import { contextName } from "../cluster/kubeconfig/kubeconfig_file.ts";
-import { fallbackNotice } from "../cluster/lifecycle/host_warnings.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { BringUpOptions, Progress } from "../cluster/lifecycle/wait_ready.ts";
-import { balancerUrl, hasOtherMachines } from "../cluster/model/addresses.ts";
-import { hasPodNetwork } from "../cluster/model/runtimes.ts";
-import type { UpRequest } from "../cluster/lifecycle/provision.ts";
-import { checkName, readSpec } from "../cluster/spec_file.ts";
-import { type ClusterSpec } from "../cluster/model/spec.ts";
+import { exitCode, failedError, onSignals } from "../cluster/system/mod.ts";
+import {
+  type BringUpOptions,
+  createCluster,
+  type CreateOptions,
+  hasUserContext,
+  type Progress,
+  readManifests,
+  resumeCluster,
+  type UpRequest,
+} from "../cluster/operations/lifecycle/mod.ts";
+import {
+  balancerUrl,
+  type ClusterExtras,
+  type ClusterSpec,
+  hasOtherMachines,
+  hasPodNetwork,
+  type ImageSource,
+  noExtras,
+} from "../cluster/model/mod.ts";
+import { contextName } from "../cluster/host/kubeconfig/mod.ts";
+import { fallbackNotice } from "../cluster/operations/control/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { checkName, readSpec } from "../cluster/directory/mod.ts";
 import { bad, note, ok, print, progress } from "./output.ts";
 import { statusJson, statusTable } from "./status.ts";
 
@@ -54,7 +64,7 @@ export async function up(options: UpOptions): Promise<void> {
 export async function fetchImages(images: readonly ImageSource[]): Promise<void> {
   if (images.length === 0) return;
   const [{ reexecInUserNamespace }, { sourceOf, withImages }] = await Promise.all([
-    import("../cluster/rootless/namespace_root.ts"),
+    import("../cluster/host/rootless/mod.ts"),
     import("./image.ts"),
   ]);
   for (const image of images) {

@@ -1,6 +1,6 @@
 import { omitUndefined } from "../base/objects.ts";
-import { type AddOn, addOns } from "../cluster/model/add_ons.ts";
-import { clusterOptions } from "../cluster/options.ts";
+import { type AddOn, addOns } from "../cluster/model/mod.ts";
+import { addOnNames, clusterOptions } from "../cluster/options/mod.ts";
 import {
   duration,
   nameFlag,
@@ -12,8 +12,7 @@ import {
   waitFlag,
   withVariables,
 } from "./flags.ts";
-import type { UpRequest } from "../cluster/lifecycle/provision.ts";
-import { addOnNames } from "../cluster/value_types.ts";
+import type { UpRequest } from "../cluster/operations/lifecycle/mod.ts";
 import type { Given } from "./verb.ts";
 
 /** Every flag that a configuration may say too, by the same name. */

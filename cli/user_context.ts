@@ -1,6 +1,5 @@
 import { CredentialPluginError, KubeconfigError, openContext } from "../client/config/mod.ts";
-import { failedError, usageError } from "../cluster/errors.ts";
-import { readUserFileIfPresent } from "../cluster/user_file.ts";
+import { failedError, readUserFileIfPresent, usageError } from "../cluster/system/mod.ts";
 import type { Clock } from "../platform/mod.ts";
 import { kubeconfigHost } from "../platform/node/mod.ts";
 

@@ -1,7 +1,6 @@
-import { usageError } from "../cluster/errors.ts";
-import type { Flags, Parsed, Sources } from "../cluster/flag_types.ts";
-import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
-import { requireSpec } from "../cluster/spec_file.ts";
+import { usageError } from "../cluster/system/mod.ts";
+import { type ClusterSpec, type Flags, isWorkerOnly, type Parsed, type Sources } from "../cluster/model/mod.ts";
+import { requireSpec } from "../cluster/directory/mod.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
 
@@ -36,7 +35,7 @@ export interface VerbGroup {
 
 /** Files of images and containers may belong to users that only namespaces of this user have. */
 export async function rerunInUserNamespace(args: readonly string[]): Promise<number | null> {
-  return (await import("../cluster/rootless/namespace_root.ts")).reexecInUserNamespace(args);
+  return (await import("../cluster/host/rootless/mod.ts")).reexecInUserNamespace(args);
 }
 
 export interface Argument {
@@ -111,7 +110,7 @@ export function clusterVerb<const F extends Flags = None, const A extends Argume
       const chosen = destroys === true ? name : await chosenCluster(name, sources);
       const cluster = await requireSpec(chosen).catch(async (error) => {
         // The cluster may run on without its directory.
-        (await import("../cluster/lifecycle/displaced.ts")).requireInPlace(chosen);
+        (await import("../cluster/operations/control/mod.ts")).requireInPlace(chosen);
         throw error;
       });
       if (cluster.joined !== undefined && isWorkerOnly(cluster) && onWorkers !== true) {

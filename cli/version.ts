@@ -1,6 +1,7 @@
-import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { clusterNames } from "../cluster/spec_file.ts";
-import { ownVersions, type Versions } from "../cluster/supervisor/versions.ts";
+import { askStatus } from "../cluster/operations/control/mod.ts";
+import { toolPlatform } from "../cluster/host/access/mod.ts";
+import { clusterNames } from "../cluster/directory/mod.ts";
+import { ownVersions, type Versions } from "../cluster/host/supervisor/mod.ts";
 import { print, table } from "./output.ts";
 
 /** `cluster version`: of this program, and of the clusters that run, which an older one may have started. */

@@ -1,12 +1,10 @@
 import type { Node, Pod } from "../api/gen/types.ts";
 import { nodes as nodeResource, pods as podResource } from "../api/resources.ts";
-import { isReady } from "../cluster/model/ready.ts";
-import { instancesOfKind } from "../cluster/model/topology.ts";
+import { type ClusterSpec, instancesOfKind, isReady } from "../cluster/model/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import type { Store, StoreStatus } from "../store/mod.ts";
-import { adminClient } from "../cluster/api_access.ts";
-import { dataDirectory } from "../cluster/home.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { adminClient } from "../cluster/host/access/mod.ts";
+import { dataDirectory } from "../cluster/directory/mod.ts";
 import { redraw } from "./output.ts";
 import { statusTable } from "./status.ts";
 

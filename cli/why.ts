@@ -2,12 +2,12 @@ import type { Pod } from "../api/gen/types.ts";
 import { isPodTerminal } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
 import { isNotFound } from "../client/mod.ts";
-import { failedError, usageError } from "../cluster/errors.ts";
+import { failedError, usageError } from "../cluster/system/mod.ts";
 import type { Why } from "../scheduler/mod.ts";
-import { adminClient } from "../cluster/api_access.ts";
-import { requireRunning, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { askWhy } from "../cluster/components/scheduling.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { adminClient, toolPlatform } from "../cluster/host/access/mod.ts";
+import { requireRunning } from "../cluster/operations/control/mod.ts";
+import { askWhy } from "../cluster/wiring/mod.ts";
+import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { print, table } from "./output.ts";
 import { printable } from "./printable.ts";
 

@@ -15,8 +15,8 @@ function enterCallersDirectory(): void {
 async function loadBundled(verb: string | undefined): Promise<typeof import("./entry/up.ts") | null> {
   if (verb !== "up" && verb !== "start") return null;
   const [{ findBundled }, { ownProgram }, { pathToFileURL }] = await Promise.all([
-    import("./bundle.ts"),
-    import("./program.ts"),
+    import("./directory/bundle.ts"),
+    import("./directory/program.ts"),
     import("node:url"),
   ]);
   const file = findBundled(ownProgram, "up");

@@ -6,7 +6,7 @@ import { createRestClient, createTransport, isNotFound, type LeaseObject } from 
 import type { RestClient } from "../client/types.ts";
 import { apiServerUrls } from "../cluster/model/topology.ts";
 import type { Platform, TlsIdentity } from "../platform/mod.ts";
-import { adminTls } from "../cluster/api_access.ts";
+import { adminTls } from "../cluster/host/access/api_access.ts";
 import { balancerUrl } from "../cluster/model/addresses.ts";
 import { type ClusterSpec, isRootless } from "../cluster/model/spec.ts";
 import { apiRegisters } from "./api_registers.ts";

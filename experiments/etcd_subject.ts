@@ -1,8 +1,8 @@
 import type { FaultRecord } from "./notes.ts";
 import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
-import { endProcesses, identify, signalProcess } from "../cluster/host/processes.ts";
+import { CliError, exitCode } from "../cluster/system/errors.ts";
+import { endProcesses, identify, signalProcess } from "../cluster/system/processes.ts";
 import { type EtcdMember, etcdMembers } from "../store/etcd/test_etcd.ts";
 import { callEtcd, etcdRegisters, watchEtcd } from "./etcd_registers.ts";
 import type { Scenario } from "./scenarios.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { toolPlatform } from "../cluster/host/access/tool_platform.ts";
 import { runExperiment } from "./experiment.ts";
 import type { Subject } from "./subject.ts";
 import { judgeWatches, type WatcherConfig } from "./watchers.ts";

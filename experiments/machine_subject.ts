@@ -1,5 +1,5 @@
-import { failedError, notReadyError } from "../cluster/errors.ts";
-import { layout } from "../cluster/home.ts";
+import { failedError, notReadyError } from "../cluster/system/errors.ts";
+import { layout } from "../cluster/directory/home.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import type { TimerProfile } from "../cluster/model/timers.ts";
 import { poll } from "../platform/async/mod.ts";

@@ -1,16 +1,16 @@
 /** Machines that are network namespaces on a bridge, each with a home of its own. It needs root, and a network of its own. */
 import { fromUtf8 } from "../base/bytes.ts";
 import type { RestClient } from "../client/types.ts";
-import { failedError, notReadyError } from "../cluster/errors.ts";
-import { layout } from "../cluster/home.ts";
-import { entriesOf } from "../cluster/host/files.ts";
-import { identify, signalProcess } from "../cluster/host/processes.ts";
-import { readMarkedProcesses } from "../cluster/lifecycle/cleanup.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { MachineRow } from "../cluster/machines/overview.ts";
-import { directClient } from "../cluster/machines/roster_object.ts";
+import { failedError, notReadyError } from "../cluster/system/errors.ts";
+import { layout } from "../cluster/directory/home.ts";
+import { entriesOf } from "../cluster/system/files.ts";
+import { identify, signalProcess } from "../cluster/system/processes.ts";
+import { readMarkedProcesses } from "../cluster/operations/control/cleanup.ts";
+import { toolPlatform } from "../cluster/host/access/tool_platform.ts";
+import type { MachineRow } from "../cluster/operations/machines/overview.ts";
+import { directClient } from "../cluster/operations/machines/roster_object.ts";
 import { engineFlags } from "../cluster/model/engine_flags.ts";
-import { denoRun, ownProgram } from "../cluster/program.ts";
+import { denoRun, ownProgram } from "../cluster/directory/program.ts";
 import { poll } from "../platform/async/mod.ts";
 import type { TlsIdentity } from "../platform/mod.ts";
 import * as limits from "./limits.ts";

@@ -1,4 +1,5 @@
-import { dataDirectory, layout, readTextIfPresent } from "../cluster/home.ts";
+import { dataDirectory, layout } from "../cluster/directory/home.ts";
+import { readTextIfPresent } from "../cluster/system/files.ts";
 import { processesOf } from "../cluster/model/topology.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import * as limits from "./limits.ts";

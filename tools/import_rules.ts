@@ -1,6 +1,7 @@
 /**
  * This module lists the packages, the files that are cores, and the imports that are allowed. Paths are repo-relative.
  */
+import { clusterViolation } from "./cluster_packages.ts";
 
 export interface Edge {
   readonly from: string;
@@ -181,6 +182,7 @@ export function violation(edge: Edge): string | null {
     if (target === "base") return null;
     return target === "platform" ? platformViolation(edge) : "platform may import base";
   }
+  if (target === "cluster" && ["cluster", "cli"].includes(source) && !isTest(from)) return clusterViolation(from, to);
   if (source === target) return null;
   if (["cluster", "cli", "mod.ts", "examples"].includes(source)) return compositionViolation(edge);
   // The builders of CRDs and other manifests.

@@ -1,7 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { pods } from "../../api/resources.ts";
 import { createInformer, type Informer, type RestClient } from "../../client/mod.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
 
 const patienceMs = 60_000;

@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { table } from "../../cli/output.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
-import { ownProgram } from "../../cluster/program.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import { ownProgram } from "../../cluster/directory/program.ts";
 import { upstreamMissing } from "../../tests/long/upstream.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { type ClusterStep, clusterSteps } from "../step_names.ts";

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { namespaces, serviceAccounts } from "../../api/resources.ts";
 import { isAlreadyExists } from "../../client/mod.ts";
-import { residentBytes } from "../../cluster/host/processes.ts";
+import { residentBytes } from "../../cluster/system/processes.ts";
 import { type ApiTarget, createPods, fanOut } from "../apiserver/steps.ts";
 import { cpuSeconds } from "../machine.ts";
 import type { ClusterStep } from "../step_names.ts";

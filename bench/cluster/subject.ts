@@ -3,9 +3,9 @@ import { type ClosableTransport, createRestClient, createTransport, type RestCli
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import type { ClusterStatus } from "../../cli/status.ts";
 import { onInterrupt } from "../../cli/up.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
-import { readUserFile } from "../../cluster/user_file.ts";
+import { readUserFile } from "../../cluster/system/user_file.ts";
 import { startUpstream } from "../../tests/long/upstream.ts";
 import type { OpenWatch } from "../apiserver/steps.ts";
 import { bareWatches } from "./bare_watches.ts";

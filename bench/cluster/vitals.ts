@@ -1,7 +1,7 @@
 import type { Lease } from "../../api/gen/types.ts";
 import { leases } from "../../api/resources.ts";
-import { requireRunning } from "../../cluster/lifecycle/lifecycle.ts";
-import { residentBytes } from "../../cluster/host/processes.ts";
+import { requireRunning } from "../../cluster/operations/control/processes.ts";
+import { residentBytes } from "../../cluster/system/processes.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 
 /** Counts that stand still in a cluster to which nothing happens. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { dockerArchive } from "../../containers/images/testing.ts";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
-import { openImageStore } from "../../cluster/images.ts";
+import { openImageStore } from "../../cluster/host/images/mod.ts";
 import { startContainerd, testImage } from "../../kubelet/runtime/cri/testing.ts";
 import type { Figure } from "../apiserver/run.ts";
 import { type LiveCluster, startLiveCluster, type WorkerOptions } from "../live_cluster.ts";

@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 
 /**
  * Pods have addresses, and containerd leaves mounts and processes: the benchmark runs in namespaces of its own, so that

@@ -1,4 +1,4 @@
-import { unpackerProgram } from "../../cluster/images.ts";
+import { unpackerProgram } from "../../cluster/host/images/mod.ts";
 import { Unpackers } from "../../containers/images/unpacker.ts";
 import { tarOf } from "../../containers/images/testing.ts";
 import { prng } from "../../base/prng.ts";

@@ -1,14 +1,14 @@
 /** A federation as `federation up` makes it. This process is in a PID namespace of its own, with nothing else in it. */
-import { adminClient } from "../../cluster/api_access.ts";
-import { federationDown } from "../../cluster/federation/lifecycle.ts";
-import { defaultHub, memberNames } from "../../cluster/federation/names.ts";
-import { residentBytes } from "../../cluster/host/processes.ts";
+import { adminClient } from "../../cluster/host/access/api_access.ts";
+import { federationDown } from "../../cluster/operations/federation/lifecycle.ts";
+import { defaultHub, memberNames } from "../../cluster/directory/federation_names.ts";
+import { residentBytes } from "../../cluster/system/processes.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
 import { engineFlags } from "../../cluster/model/engine_flags.ts";
-import { denoRun, ownProgram } from "../../cluster/program.ts";
-import { requireSpec } from "../../cluster/spec_file.ts";
-import { fetchDependencies } from "../../cluster/lifecycle/dependencies.ts";
-import { failedError } from "../../cluster/errors.ts";
+import { denoRun, ownProgram } from "../../cluster/directory/program.ts";
+import { requireSpec } from "../../cluster/directory/spec_file.ts";
+import { fetchDependencies } from "../../cluster/operations/control/dependencies.ts";
+import { failedError } from "../../cluster/system/errors.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { describeMachine } from "../machine.ts";
 import { measureFailovers } from "./failover.ts";

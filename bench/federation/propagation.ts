@@ -1,8 +1,8 @@
 import type { ConfigMap } from "../../api/gen/types.ts";
 import { configMaps } from "../../api/resources.ts";
 import { createInformer } from "../../client/mod.ts";
-import { adminClient } from "../../cluster/api_access.ts";
-import { requireRunning } from "../../cluster/lifecycle/lifecycle.ts";
+import { adminClient } from "../../cluster/host/access/api_access.ts";
+import { requireRunning } from "../../cluster/operations/control/processes.ts";
 import { propagationPolicies, type PropagationPolicy } from "../../federation/mod.ts";
 import { mapLimit, pollUntil } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";

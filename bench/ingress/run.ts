@@ -1,7 +1,7 @@
 import { fromUtf8 } from "../../base/bytes.ts";
 import { goDurationMs } from "../../base/go_duration.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
-import { findOnPath } from "../../cluster/host/find_program.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import { findOnPath } from "../../cluster/system/find_program.ts";
 import { cpuSeconds, describeMachine } from "../machine.ts";
 import { type Server, startServers } from "./servers.ts";
 

@@ -1,6 +1,6 @@
-import { addOnPrograms } from "../../cluster/addons.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
-import { ownProgram } from "../../cluster/program.ts";
+import { addOnPrograms } from "../../cluster/host/addons/addons.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import { ownProgram } from "../../cluster/directory/program.ts";
 import { selfSigned } from "../../platform/deno/mod.ts";
 
 export interface Server {

@@ -4,7 +4,7 @@ import { logsPath } from "../../addons/logging/mod.ts";
 import { parseMilli } from "../../api/quantity.ts";
 import { pods } from "../../api/resources.ts";
 import { enableAddOn } from "../../cli/addons.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { processesUnder } from "../../tests/e2e/harness.ts";
 import { lingering, scriptPod } from "../../tests/long/observing/pods.ts";
 import { startLiveCluster } from "../live_cluster.ts";

@@ -2,7 +2,7 @@ import { ContainerLog, originOf } from "../../addons/logging/core/container_log.
 import { protocols } from "../../addons/logging/mod.ts";
 import { askBy, sampleMappings, sampleStartMs, testStore } from "../../addons/logging/testing.ts";
 import { prng } from "../../base/prng.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { run } from "../../tests/e2e/harness.ts";
 import { openSearchMissing, startOpenSearch } from "../../tests/long/opensearch.ts";
 import type { Figures } from "./figures.ts";

@@ -2,7 +2,7 @@ import { startDns } from "../../addons/dns/mod.ts";
 import { services } from "../../api/resources.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { balancerUrl } from "../../cluster/model/addresses.ts";
-import { findOnPath } from "../../cluster/host/find_program.ts";
+import { findOnPath } from "../../cluster/system/find_program.ts";
 import { startLiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
 import { percentile } from "../store/compare.ts";

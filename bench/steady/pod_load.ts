@@ -1,7 +1,7 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { nodes as nodesInfo, pathOf, pods as podsInfo } from "../../api/resources.ts";
 import { createInformer } from "../../client/mod.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 import { inParallel } from "../workers.ts";
 import { defaultNode, podOf } from "../workloads/workload.ts";

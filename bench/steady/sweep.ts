@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { TransportError } from "../../client/mod.ts";
 import { upstreamMissing } from "../../tests/long/upstream.ts";
 import type { Summary } from "../histograms.ts";

@@ -1,6 +1,6 @@
 import { eventually } from "../workers.ts";
 import { engineFlags } from "../../cluster/model/engine_flags.ts";
-import { storeEnvironment } from "../../cluster/components/store_environment.ts";
+import { storeEnvironment } from "../../cluster/host/store/store_environment.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore, type Store } from "../../store/mod.ts";
 import { type Client, memberCount, MemberProcess, type Running, type Target } from "./target.ts";

@@ -1,5 +1,5 @@
 import { verb } from "../../cli/verb.ts";
-import { exitCode } from "../../cluster/errors.ts";
+import { exitCode } from "../../cluster/system/errors.ts";
 import { accountSteps } from "../step_names.ts";
 import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, someOf } from "./emit.ts";
 

@@ -1,6 +1,6 @@
 import { path } from "../../cli/flags.ts";
 import { verb } from "../../cli/verb.ts";
-import { exitCode } from "../../cluster/errors.ts";
+import { exitCode } from "../../cluster/system/errors.ts";
 import type { Machine } from "../machine.ts";
 import { clusterSteps } from "../step_names.ts";
 import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, someOf } from "./emit.ts";

@@ -1,7 +1,7 @@
 import { nameList, numberBetween, ValueError } from "../../base/values/mod.ts";
 import { outputFlag } from "../../cli/flags.ts";
 import { print, progress } from "../../cli/output.ts";
-import type { Flags } from "../../cluster/flag_types.ts";
+import type { Flags } from "../../cluster/model/flag_types.ts";
 import type { Latency, Summary } from "../histograms.ts";
 
 /** Every benchmark has these flags for its result. */

@@ -1,5 +1,5 @@
 import { verb } from "../../cli/verb.ts";
-import { exitCode } from "../../cluster/errors.ts";
+import { exitCode } from "../../cluster/system/errors.ts";
 import { controlPlanesFlag, count, emit, line, log, outputFlags } from "./emit.ts";
 
 export const failover = verb({

@@ -1,6 +1,6 @@
 import { table } from "../../cli/output.ts";
 import { verb } from "../../cli/verb.ts";
-import { exitCode } from "../../cluster/errors.ts";
+import { exitCode } from "../../cluster/system/errors.ts";
 import { count, emit, log, outputFlags } from "./emit.ts";
 
 export const ingress = verb({

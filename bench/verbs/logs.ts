@@ -1,6 +1,6 @@
 import { table } from "../../cli/output.ts";
 import { verb } from "../../cli/verb.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { onOwnMachine } from "../containers/own_machine.ts";
 import { Figures } from "../logs/figures.ts";
 import { describeMachine } from "../machine.ts";

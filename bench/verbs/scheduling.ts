@@ -1,6 +1,6 @@
 import { names, path } from "../../cli/flags.ts";
 import { verb } from "../../cli/verb.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { controlPlanesFlag, count, emit, line, log, outputFlags, profileFlag } from "./emit.ts";
 
 function rates(text: string): readonly number[] | "sweep" {

@@ -1,7 +1,7 @@
 import { dig, items, text } from "../../api/json_value.ts";
 import { table } from "../../cli/output.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
-import { readUserFile } from "../../cluster/user_file.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import { readUserFile } from "../../cluster/system/user_file.ts";
 import { escapeHtml } from "../../experiments/report_plots.ts";
 import { type Curve, htmlTable, page, plot } from "../report.ts";
 

@@ -4,8 +4,8 @@ import type { Labels } from "../../api/labels.ts";
 import { dig, items, type Json, record, text, texts } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { duration } from "../../base/values/mod.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
-import { readUserFile } from "../../cluster/user_file.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import { readUserFile } from "../../cluster/system/user_file.ts";
 import { defaultNode, type Operation, podOf, type Workload } from "./workload.ts";
 
 /** These fields are not supported, and ignoring one would measure another workload. */

@@ -3,7 +3,7 @@ import { formatSelector, selectorFromLabels } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { nodes, pods, type ResourceInfo, services } from "../../api/resources.ts";
 import { createInformer, type RestClient } from "../../client/mod.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { Latency } from "../histograms.ts";
 import { inParallel } from "../workers.ts";

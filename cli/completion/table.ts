@@ -1,5 +1,5 @@
 import { dashed } from "../../base/values/mod.ts";
-import type { Flag } from "../../cluster/flag_types.ts";
+import type { Flag } from "../../cluster/model/mod.ts";
 import type { Argument, Verb, VerbGroup } from "../verb.ts";
 
 /** A subcommand at the words `at`, with what may follow it, in the form that completion scripts need. */

@@ -1,5 +1,5 @@
 import type { Credentials, DashboardOptions } from "../../addons/dashboard/mod.ts";
-import { usageError } from "../../cluster/errors.ts";
+import { usageError } from "../../cluster/system/mod.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { openUserContext } from "../user_context.ts";
 

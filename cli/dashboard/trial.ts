@@ -7,7 +7,7 @@ import type { Scenario } from "../../experiments/scenarios.ts";
 import { isAckedWrite } from "../../experiments/strikes.ts";
 import type { Subject } from "../../experiments/subject.ts";
 import type { Platform } from "../../platform/mod.ts";
-import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import type { ClusterSpec } from "../../cluster/model/mod.ts";
 
 export interface RunningTrial {
   view(): Trial;

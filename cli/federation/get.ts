@@ -1,9 +1,9 @@
 import { stringify } from "yaml";
 import type { KubeObject } from "../../api/meta.ts";
 import type { Transport } from "../../client/mod.ts";
-import { exitCode, notReadyError, usageError } from "../../cluster/errors.ts";
-import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { exitCode, notReadyError, usageError } from "../../cluster/system/mod.ts";
+import { toolPlatform } from "../../cluster/host/access/mod.ts";
+import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import { print, progress, table } from "../output.ts";
 import {
   type Answer,

@@ -1,11 +1,14 @@
-import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
-import { federationDown, type FederationRequest, federationUp } from "../../cluster/federation/lifecycle.ts";
-import { federationCommand, hubNames } from "../../cluster/federation/names.ts";
-import { contextName } from "../../cluster/kubeconfig/kubeconfig_file.ts";
-import { fallbackNotice } from "../../cluster/lifecycle/host_warnings.ts";
-import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
-import type { AddOn } from "../../cluster/model/add_ons.ts";
-import { balancerUrl } from "../../cluster/model/addresses.ts";
+import {
+  federationDown,
+  type FederationRequest,
+  federationUp,
+  ownMembersOf,
+} from "../../cluster/operations/federation/mod.ts";
+import { federationCommand, hubNames } from "../../cluster/directory/mod.ts";
+import { contextName } from "../../cluster/host/kubeconfig/mod.ts";
+import { fallbackNotice } from "../../cluster/operations/control/mod.ts";
+import { toolPlatform } from "../../cluster/host/access/mod.ts";
+import { type AddOn, balancerUrl } from "../../cluster/model/mod.ts";
 import { note, ok, progress } from "../output.ts";
 import { addOnRequest } from "../up_flags.ts";
 import { status } from "./status.ts";

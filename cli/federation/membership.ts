@@ -1,13 +1,16 @@
 import { omitUndefined } from "../../base/objects.ts";
 import type { TransportOptions } from "../../client/mod.ts";
-import { usageError } from "../../cluster/errors.ts";
-import { leaveMember } from "../../cluster/federation/departure.ts";
-import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
-import { federationKubeconfig, writeFederationKubeconfig } from "../../cluster/federation/kubeconfig.ts";
-import { joinMember } from "../../cluster/federation/membership.ts";
-import { memberSpecOf } from "../../cluster/federation/names.ts";
-import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import {
+  federationKubeconfig,
+  joinMember,
+  leaveMember,
+  ownMembersOf,
+  writeFederationKubeconfig,
+} from "../../cluster/operations/federation/mod.ts";
+import { memberSpecOf } from "../../cluster/directory/mod.ts";
+import { toolPlatform } from "../../cluster/host/access/mod.ts";
+import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { note, ok, print } from "../output.ts";
 import { openUserContext } from "../user_context.ts";

@@ -4,8 +4,7 @@ import { parseSelector, SelectorError } from "../../api/labels.ts";
 import { errorFromBody } from "../../api/status.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { Transport } from "../../client/mod.ts";
-import { stretched } from "../../cluster/deadlines.ts";
-import { usageError } from "../../cluster/errors.ts";
+import { stretched, usageError } from "../../cluster/system/mod.ts";
 import {
   connect,
   listMembers,
@@ -13,8 +12,8 @@ import {
   readCredentials,
   requireMember,
   withHub,
-} from "../../cluster/federation/members.ts";
-import type { ClusterSpec } from "../../cluster/model/spec.ts";
+} from "../../cluster/operations/federation/mod.ts";
+import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import { raceTimeout } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { bad } from "../output.ts";

@@ -1,21 +1,19 @@
 import { dig } from "../../api/json_value.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { nullIfNotFound, type RestClient } from "../../client/mod.ts";
-import { stretched } from "../../cluster/deadlines.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
-import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
+import { CliError, exitCode, stretched } from "../../cluster/system/mod.ts";
 import {
   connect,
   listMembers,
   nameOf,
+  ownMembersOf,
   readCredentials,
   readyCondition,
   withHub,
-} from "../../cluster/federation/members.ts";
-import { memberSpecOf } from "../../cluster/federation/names.ts";
-import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
-import { balancerUrl } from "../../cluster/model/addresses.ts";
-import type { ClusterSpec } from "../../cluster/model/spec.ts";
+} from "../../cluster/operations/federation/mod.ts";
+import { memberSpecOf } from "../../cluster/directory/mod.ts";
+import { toolPlatform } from "../../cluster/host/access/mod.ts";
+import { balancerUrl, type ClusterSpec } from "../../cluster/model/mod.ts";
 import {
   type Cluster,
   clusterIdOf,

@@ -1,10 +1,9 @@
 import { omitUndefined } from "../../base/objects.ts";
 import { nullIfNotFound } from "../../client/mod.ts";
-import { adminTransport } from "../../cluster/api_access.ts";
-import { notReadyError, usageError } from "../../cluster/errors.ts";
-import { withHub } from "../../cluster/federation/members.ts";
-import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { adminTransport, toolPlatform } from "../../cluster/host/access/mod.ts";
+import { notReadyError, usageError } from "../../cluster/system/mod.ts";
+import { withHub } from "../../cluster/operations/federation/mod.ts";
+import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import { explain } from "../../federation/mod.ts";
 import { print } from "../output.ts";
 import { printable } from "../printable.ts";

@@ -1,6 +1,6 @@
 /** The commands of kind that find, describe and delete clusters. */
 import { delimiter } from "node:path";
-import { failedError, usageError } from "../../cluster/errors.ts";
+import { absolute, failedError, usageError } from "../../cluster/system/mod.ts";
 import {
   findKindCluster,
   isHalfDeleted,
@@ -8,14 +8,12 @@ import {
   kindClusters,
   ownNameOf,
   requireKindCluster,
-} from "../../cluster/kind/names.ts";
-import { contextName, kubeconfigText, writeKubeconfig } from "../../cluster/kubeconfig/kubeconfig_file.ts";
-import { removeCluster } from "../../cluster/lifecycle/bring_up.ts";
-import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
-import { balancerUrl, kubernetesServiceAddress } from "../../cluster/model/addresses.ts";
-import { workersOf } from "../../cluster/model/topology.ts";
-import { directoryState } from "../../cluster/directory.ts";
-import { absolute } from "../../cluster/user_file.ts";
+} from "../../cluster/compat/kind/mod.ts";
+import { contextName, kubeconfigText, writeKubeconfig } from "../../cluster/host/kubeconfig/mod.ts";
+import { removeCluster } from "../../cluster/operations/lifecycle/mod.ts";
+import { toolPlatform } from "../../cluster/host/access/mod.ts";
+import { balancerUrl, kubernetesServiceAddress, workersOf } from "../../cluster/model/mod.ts";
+import { directoryState } from "../../cluster/directory/mod.ts";
 import { note, print, progress } from "../output.ts";
 
 /** Makes `--kubeconfig` the one kubeconfig of this process. */
@@ -105,6 +103,6 @@ export async function exportLogsTo(name: string, directory: string | undefined, 
   const target = directory ?? await Deno.makeTempDir({ prefix: "kind-logs-" });
   progress(`Exporting logs for cluster "${name}" to:`);
   print(target);
-  await (await import("../../cluster/kind/logs.ts")).exportLogs(cluster, target);
+  await (await import("../../cluster/compat/kind/mod.ts")).exportLogs(cluster, target);
   await Deno.writeTextFile(`${target}/kind-version.txt`, version);
 }

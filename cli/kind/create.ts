@@ -1,15 +1,12 @@
 /** `kind create cluster`: `up` with kind's defaults, names and messages. */
-import { readManifests } from "../../cluster/config/bootstrap.ts";
-import { controlPlaneRole } from "../../cluster/config/node_fields.ts";
-import { alignNodes, byDefault } from "../../cluster/config/resolve.ts";
-import type { ConfigurationRecord } from "../../cluster/config/record.ts";
-import { CliError, failedError } from "../../cluster/errors.ts";
-import { checkKindName, findKindCluster, nodeNamesOf, ownNameOf } from "../../cluster/kind/names.ts";
-import { contextName } from "../../cluster/kubeconfig/kubeconfig_file.ts";
-import { createCluster } from "../../cluster/lifecycle/bring_up.ts";
-import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
-import { hasOwnPodNetwork } from "../../cluster/model/runtimes.ts";
-import { ownVersions } from "../../cluster/supervisor/versions.ts";
+import { createCluster, readManifests } from "../../cluster/operations/lifecycle/mod.ts";
+import { controlPlaneRole } from "../../cluster/compat/config/mod.ts";
+import { alignNodes, byDefault, type ConfigurationRecord, hasOwnPodNetwork } from "../../cluster/model/mod.ts";
+import { CliError, failedError } from "../../cluster/system/mod.ts";
+import { checkKindName, findKindCluster, nodeNamesOf, ownNameOf } from "../../cluster/compat/kind/mod.ts";
+import { contextName } from "../../cluster/host/kubeconfig/mod.ts";
+import { toolPlatform } from "../../cluster/host/access/mod.ts";
+import { ownVersions } from "../../cluster/host/supervisor/mod.ts";
 import { configured, keepRecord } from "../config.ts";
 import { defaultsOf } from "../frame.ts";
 import { note, ok, progress } from "../output.ts";

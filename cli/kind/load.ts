@@ -1,10 +1,7 @@
 /** `kind load`. The images go into the user's image store, which all nodes share. */
 import { fromUtf8 } from "../../base/bytes.ts";
-import { downloadMs, outputWithin } from "../../cluster/deadlines.ts";
-import { failedError } from "../../cluster/errors.ts";
-import { mayExist } from "../../cluster/host/files.ts";
-import { findOnPath } from "../../cluster/host/find_program.ts";
-import { requireKindCluster } from "../../cluster/kind/names.ts";
+import { downloadMs, failedError, findOnPath, mayExist, outputWithin } from "../../cluster/system/mod.ts";
+import { requireKindCluster } from "../../cluster/compat/kind/mod.ts";
 import { withImages } from "../image.ts";
 import { note, progress } from "../output.ts";
 import { fetchImages } from "../up.ts";

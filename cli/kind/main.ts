@@ -1,5 +1,5 @@
 /** `cluster kind`: kind's command line. Every failure exits with 1, and is a line that begins with `ERROR:`. */
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { CliError, exitCode } from "../../cluster/system/mod.ts";
 import { runVerb } from "../frame.ts";
 import { note, print, progress, quietVariable } from "../output.ts";
 import type { Verb, VerbGroup } from "../verb.ts";

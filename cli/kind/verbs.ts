@@ -1,7 +1,7 @@
 /** kind's commands and flags, as of its version 0.33. */
-import { failedError } from "../../cluster/errors.ts";
-import type { Flag } from "../../cluster/flag_types.ts";
-import { ownVersions } from "../../cluster/supervisor/versions.ts";
+import { failedError } from "../../cluster/system/mod.ts";
+import type { Flag } from "../../cluster/model/mod.ts";
+import { ownVersions } from "../../cluster/host/supervisor/mod.ts";
 import { duration, names, path } from "../flags.ts";
 import { print, quietVariable } from "../output.ts";
 import { type Verb, verb, type VerbGroup } from "../verb.ts";

@@ -1,4 +1,4 @@
-import { addOns } from "../../cluster/model/add_ons.ts";
+import { addOns } from "../../cluster/model/mod.ts";
 import { outputFlag, waitFlag } from "../flags.ts";
 import { clusterVerb, type VerbGroup } from "../verb.ts";
 

@@ -1,4 +1,4 @@
-import type { Flag } from "../../cluster/flag_types.ts";
+import type { Flag } from "../../cluster/model/mod.ts";
 import { duration, share } from "../flags.ts";
 import { type Argument, clusterVerb, type VerbGroup } from "../verb.ts";
 import { chaosRun } from "./chaos_run.ts";

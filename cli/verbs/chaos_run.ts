@@ -1,8 +1,8 @@
-import { clusterOptions } from "../../cluster/options.ts";
+import { clusterOptions } from "../../cluster/options/mod.ts";
 import { rateMax, repeatMax } from "../../experiments/limits.ts";
 import { scenarios } from "../../experiments/scenarios.ts";
-import { storeBugs } from "../../cluster/model/spec.ts";
-import { requireWritableFile } from "../../cluster/user_file.ts";
+import { storeBugs } from "../../cluster/model/mod.ts";
+import { requireWritableFile } from "../../cluster/system/mod.ts";
 import { atMost, duration, outputFlag, path, wholeNumber } from "../flags.ts";
 import { verb } from "../verb.ts";
 

@@ -15,7 +15,7 @@ export const completion = (verbs: () => readonly (Verb | VerbGroup)[]): Verb =>
     async run({ shell }) {
       const [{ completionScript }, { ownProgram }, { ownWord }] = await Promise.all([
         import("../completion/mod.ts"),
-        import("../../cluster/program.ts"),
+        import("../../cluster/directory/mod.ts"),
         import("../own_name.ts"),
       ]);
       const { deno, file } = ownProgram;

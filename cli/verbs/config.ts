@@ -36,7 +36,7 @@ const configScheduler = clusterVerb({
   examples: ["deno task cluster config scheduler examples/scheduler.yaml"],
   async run({ name }, { file, wait }) {
     const profiles = await (await import("../scheduler_config.ts")).readProfiles(file);
-    const { configureSchedulers, reshape } = await import("../../cluster/reshape/mod.ts");
+    const { configureSchedulers, reshape } = await import("../../cluster/operations/reshape/mod.ts");
     await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => configureSchedulers(reshaping, profiles));
   },
 });

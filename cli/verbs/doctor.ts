@@ -1,5 +1,5 @@
-import { usageError } from "../../cluster/errors.ts";
-import { clusterOptions } from "../../cluster/options.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { clusterOptions } from "../../cluster/options/mod.ts";
 import { outputFlag } from "../flags.ts";
 import { verb } from "../verb.ts";
 

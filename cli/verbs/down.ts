@@ -1,4 +1,4 @@
-import { usageError } from "../../cluster/errors.ts";
+import { usageError } from "../../cluster/system/mod.ts";
 import { nameFlag, stretchFlag } from "../flags.ts";
 import { verb } from "../verb.ts";
 

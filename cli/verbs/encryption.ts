@@ -13,8 +13,8 @@ const rotate = clusterVerb({
   notes: "The apiservers restart one at a time. If it is interrupted, all objects stay readable: run it again.",
   async run({ name }, { dropOldKeys, wait }) {
     const [{ rotateKey }, { reshape }] = await Promise.all([
-      import("../../cluster/reshape/rotate_key.ts"),
-      import("../../cluster/reshape/reshaping.ts"),
+      import("../../cluster/operations/encryption/mod.ts"),
+      import("../../cluster/operations/reshape/mod.ts"),
     ]);
     await reshape(name, { waitMs: wait, tell: ok }, (it) => rotateKey(it, { dropsOldKeys: dropOldKeys }));
     if (!dropOldKeys) note("the former keys still read, for earlier snapshots; --drop-old-keys removes them");

@@ -1,4 +1,4 @@
-import { envtestModes, modeVariable } from "../../cluster/envtest/modes.ts";
+import { envtestModes, modeVariable } from "../../cluster/model/mod.ts";
 import { path } from "../flags.ts";
 import { verb } from "../verb.ts";
 

@@ -1,4 +1,4 @@
-import { envtestModes } from "../../cluster/envtest/modes.ts";
+import { envtestModes } from "../../cluster/model/mod.ts";
 import { duration, path, wholeNumber } from "../flags.ts";
 import { verb } from "../verb.ts";
 

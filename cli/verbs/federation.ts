@@ -1,9 +1,8 @@
 import { dns1123Label, labelValue, qualifiedName } from "../../api/names.ts";
 import { plain, unwrapped, ValueError } from "../../base/values/mod.ts";
-import { defaultHub, hubContext, hubNames, maxOwnMembers, requireHub } from "../../cluster/federation/names.ts";
-import type { Flag, Flags } from "../../cluster/flag_types.ts";
-import type { ClusterSpec } from "../../cluster/model/spec.ts";
-import { clusterOptions } from "../../cluster/options.ts";
+import { defaultHub, hubContext, hubNames, maxOwnMembers, requireHub } from "../../cluster/directory/mod.ts";
+import type { ClusterSpec, Flag, Flags } from "../../cluster/model/mod.ts";
+import { clusterOptions } from "../../cluster/options/mod.ts";
 import { names, namespaceFlag, objectName, outputFlag, path, stretchFlag, waitFlag, wholeNumber } from "../flags.ts";
 import { configurable } from "../up_flags.ts";
 import { type Arguments, type ExitStatus, type Given, type Verb, verb, type VerbGroup } from "../verb.ts";

@@ -1,6 +1,6 @@
-import { usageError } from "../../cluster/errors.ts";
-import { dataDirectory, layout } from "../../cluster/home.ts";
-import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { dataDirectory, layout } from "../../cluster/directory/mod.ts";
+import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import { print } from "../output.ts";
 import { clusterVerb } from "../verb.ts";
 
@@ -16,7 +16,7 @@ export const kubeconfig = clusterVerb({
     merge: { help: "merge the cluster's context into $KUBECONFIG or ~/.kube/config" },
   },
   async run(cluster, { path, merge, outside }) {
-    const { kubeconfigText, writeKubeconfig } = await import("../../cluster/kubeconfig/kubeconfig_file.ts");
+    const { kubeconfigText, writeKubeconfig } = await import("../../cluster/host/kubeconfig/mod.ts");
     if (merge) await writeKubeconfig(cluster, { merge: true });
     else if (path) print(`${dataDirectory(cluster.name)}/${layout.kubeconfig}`);
     else print((await kubeconfigText(cluster, outside ? outsideUrl(cluster) : undefined)).trimEnd());

@@ -1,4 +1,4 @@
-import { usageError } from "../../cluster/errors.ts";
+import { usageError } from "../../cluster/system/mod.ts";
 import { duration, outputFlag, wholeNumber } from "../flags.ts";
 import { clusterVerb } from "../verb.ts";
 

@@ -1,4 +1,4 @@
-import { maxWorkers } from "../../cluster/model/limits.ts";
+import { maxWorkers } from "../../cluster/model/mod.ts";
 import { forceFlag, objectName, waitFlag, wholeNumber } from "../flags.ts";
 import { ok } from "../output.ts";
 import { clusterVerb, type VerbGroup } from "../verb.ts";
@@ -11,7 +11,7 @@ const nodeAdd = clusterVerb({
     wait: waitFlag,
   },
   async run({ name }, { count, wait }) {
-    const { reshape, scaleWorkers } = await import("../../cluster/reshape/mod.ts");
+    const { reshape, scaleWorkers } = await import("../../cluster/operations/reshape/mod.ts");
     const options = { waitMs: wait, tell: ok };
     await reshape(name, options, (it) => scaleWorkers(it, it.spec.workers + count, { force: false }));
   },
@@ -24,7 +24,7 @@ const nodeDrain = clusterVerb({
   takes: { nodes: { help: "node names, e.g. worker-2", parse: objectName, many: true } },
   flags: { force: forceFlag, wait: waitFlag },
   async run({ name }, { nodes, force, wait }) {
-    const { drainNodes, reshape } = await import("../../cluster/reshape/mod.ts");
+    const { drainNodes, reshape } = await import("../../cluster/operations/reshape/mod.ts");
     await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => drainNodes(reshaping, nodes, { force }));
   },
 });
@@ -36,7 +36,7 @@ const nodeRemove = clusterVerb({
   takes: { nodes: { help: "node names, e.g. worker-2", parse: objectName, many: true } },
   flags: { force: forceFlag, wait: waitFlag },
   async run({ name }, { nodes, force, wait }) {
-    const { removeWorkers, reshape } = await import("../../cluster/reshape/mod.ts");
+    const { removeWorkers, reshape } = await import("../../cluster/operations/reshape/mod.ts");
     await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => removeWorkers(reshaping, nodes, { force }));
   },
 });

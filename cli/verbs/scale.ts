@@ -1,4 +1,4 @@
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../cluster/model/limits.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../cluster/model/mod.ts";
 import { forceFlag, waitFlag, wholeNumber } from "../flags.ts";
 import { ok } from "../output.ts";
 import { clusterVerb } from "../verb.ts";
@@ -19,7 +19,7 @@ export const scale = clusterVerb({
   examples: ["deno task cluster scale control-planes 5", "deno task cluster scale hollow-nodes 1000"],
   async run({ name }, { what, count, force, wait }) {
     const { reshape, scaleControlPlanes, scaleHollowNodes, scaleWorkers } = await import(
-      "../../cluster/reshape/mod.ts"
+      "../../cluster/operations/reshape/mod.ts"
     );
     const change =
       { "control-planes": scaleControlPlanes, "workers": scaleWorkers, "hollow-nodes": scaleHollowNodes }[what];

@@ -1,9 +1,9 @@
 import { omitUndefined } from "../../base/objects.ts";
 import { dashed } from "../../base/values/mod.ts";
-import { usageError } from "../../cluster/errors.ts";
-import { runtimes, workerRuntimes } from "../../cluster/model/runtimes.ts";
-import { clusterOptions } from "../../cluster/options.ts";
-import { requireSpec } from "../../cluster/spec_file.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { runtimes, workerRuntimes } from "../../cluster/model/mod.ts";
+import { clusterOptions } from "../../cluster/options/mod.ts";
+import { requireSpec } from "../../cluster/directory/mod.ts";
 import { nameFlag, outputFlag, path, storeFlags, storeRequest, waitFlag } from "../flags.ts";
 import { clusterVerb, verb, type VerbGroup } from "../verb.ts";
 

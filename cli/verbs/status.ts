@@ -1,9 +1,8 @@
-import { exitCode } from "../../cluster/errors.ts";
+import { exitCode } from "../../cluster/system/mod.ts";
 import { outputFlag, stretchFlag } from "../flags.ts";
 import { print } from "../output.ts";
 import { clusterVerb } from "../verb.ts";
-import { isWorkerOnly } from "../../cluster/model/spec.ts";
-import { definitionOf } from "../../cluster/model/components.ts";
+import { definitionOf, isWorkerOnly } from "../../cluster/model/mod.ts";
 
 export const status = clusterVerb({
   name: "status",
@@ -13,11 +12,11 @@ export const status = clusterVerb({
   async run(cluster, { output, watch }) {
     const [{ etcdctlHint, statusJson, statusTable }, { toolPlatform }] = await Promise.all([
       import("../status.ts"),
-      import("../../cluster/lifecycle/lifecycle.ts"),
+      import("../../cluster/host/access/mod.ts"),
     ]);
     const platform = toolPlatform();
-    if (cluster.isRemoved) (await import("../../cluster/lifecycle/bring_up.ts")).requireMembership(cluster);
-    (await import("../../cluster/lifecycle/displaced.ts")).requireInPlace(cluster.name);
+    if (cluster.isRemoved) (await import("../../cluster/operations/lifecycle/mod.ts")).requireMembership(cluster);
+    (await import("../../cluster/operations/control/mod.ts")).requireInPlace(cluster.name);
     if (watch) await (await import("../watch_status.ts")).watchStatus(cluster, platform);
     const state = await statusJson(cluster, platform);
     if (output === "json") print(JSON.stringify(state, null, 2));

@@ -11,7 +11,7 @@ export const upgrade = clusterVerb({
     "A stopped cluster needs no upgrade: start runs this version on its data. With several machines, run it on each, " +
     "control planes first.",
   async run({ name, controlPlanes, allInOne = false, joined, roster }, { all, wait }) {
-    const { reshape, upgrade } = await import("../../cluster/reshape/mod.ts");
+    const { reshape, upgrade } = await import("../../cluster/operations/reshape/mod.ts");
     await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => {
       if (joined === undefined && (roster?.machines.length ?? 1) === 1 && (controlPlanes === 1 || allInOne)) {
         note("There is only one apiserver, so the API will be briefly unavailable");

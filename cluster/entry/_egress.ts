@@ -1,8 +1,8 @@
 import { postHttps } from "../../platform/deno/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { type Clients, withEgress } from "../rootless/egress.ts";
-import { layout } from "../home.ts";
-import { isClusterAddress } from "../network/ranges.ts";
+import { type Clients, withEgress } from "../host/rootless/egress.ts";
+import { layout } from "../directory/home.ts";
+import { isClusterAddress } from "../host/network/ranges.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 
 /** For servers that the cluster's users name: webhooks, OIDC issuers, scheduler extenders. */

@@ -7,17 +7,17 @@ import {
   keepWritingCounts,
 } from "../../platform/deno/mod.ts";
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
-import { exists, tryRead } from "../host/files.ts";
-import { onSignals } from "../host/processes.ts";
-import { callControl } from "../supervisor/control.ts";
-import { decodeTable } from "../faults/publisher.ts";
+import { exists, tryRead } from "../system/files.ts";
+import { onSignals } from "../system/processes.ts";
+import { callControl } from "../host/supervisor/control.ts";
+import { decodeTable } from "../host/faults/publisher.ts";
 import type { InstanceContext } from "../wiring/context.ts";
 import { applyTable, listenForFaults } from "./_faults.ts";
-import { layout } from "../home.ts";
+import { layout } from "../directory/home.ts";
 import { listenerLookup, processesOf } from "../model/topology.ts";
 import type { ClusterSpec } from "../model/spec.ts";
-import { holdOwnBundle } from "../own_bundle.ts";
-import { parseSpec, readOwnSpec } from "../spec_file.ts";
+import { holdOwnBundle } from "../directory/own_bundle.ts";
+import { parseSpec, readOwnSpec } from "../directory/spec_file.ts";
 import { timersOf } from "../model/timers.ts";
 import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";

@@ -2,11 +2,11 @@ import { alignedDelayMs } from "../../base/aligned_delay.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { DiskFaults, LinkFaults } from "../../platform/faults/mod.ts";
 import type { FrameConnection, Platform, Timer } from "../../platform/mod.ts";
-import { fieldsOf } from "../json.ts";
-import { encodeControl } from "../supervisor/control.ts";
-import { layout } from "../home.ts";
-import { heartbeatMs } from "../supervisor/watchdog.ts";
-import { asFaultTable, type FaultTable } from "../faults/table.ts";
+import { fieldsOf } from "../system/json.ts";
+import { encodeControl } from "../host/supervisor/control.ts";
+import { layout } from "../directory/home.ts";
+import { heartbeatMs } from "../host/supervisor/watchdog.ts";
+import { asFaultTable, type FaultTable } from "../host/faults/table.ts";
 
 /** How long until a component asks again for the supervisor that it has lost. */
 const redialMs = 1_000;

@@ -1,5 +1,5 @@
 import { loadLiveMemoryMeter } from "../../platform/deno/mod.ts";
-import { layout } from "../home.ts";
+import { layout } from "../directory/home.ts";
 
 /**
  * Where `soak:broken` has set SOAK_LIVE_MEMORY, a SIGWINCH makes this process collect its garbage, and write what is

@@ -1,7 +1,7 @@
 import { must } from "../../base/assert.ts";
 import type { PodNetwork } from "../../containers/mod.ts";
 import type { Timer } from "../../platform/mod.ts";
-import { findFirewallFor, workerNetworkOf } from "../network/pod_network.ts";
+import { findFirewallFor, workerNetworkOf } from "../host/network/pod_network.ts";
 import type { Entry } from "./_entry.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { must } from "../../base/assert.ts";
 import type { RestClient } from "../../client/mod.ts";
 import type { Component, TlsIdentity } from "../../platform/mod.ts";
-import { serveComponent } from "../components/component_server.ts";
+import { serveComponent } from "../host/supervisor/component_server.ts";
 import type { Entry } from "./_entry.ts";
 
 /** A component that is scraped over TLS: who its certificate says it is, and how it asks who may. */

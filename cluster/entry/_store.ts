@@ -1,7 +1,7 @@
 import { http2 } from "../../platform/deno/mod.ts";
 import type { TlsIdentity } from "../../platform/mod.ts";
 import type { Store } from "../../store/mod.ts";
-import { externalStorePki } from "../components/external_store.ts";
+import { externalStorePki } from "../host/store/external_store.ts";
 import { type ExternalStore, isRootless } from "../model/spec.ts";
 import { connectMembers } from "../wiring/store.ts";
 import { type Entry, readPkiFile } from "./_entry.ts";
@@ -12,7 +12,7 @@ export async function openStore(entry: Entry): Promise<Store> {
   if (spec.store === undefined) return connectMembers(entry);
   // Loaded only then: gRPC costs an apiserver's start some milliseconds.
   const { connectEtcd, startCompactor } = await import("../../store/etcd/mod.ts");
-  const { etcdSocket } = await import("../rootless/etcd_egress.ts");
+  const { etcdSocket } = await import("../host/rootless/etcd_egress.ts");
   // After `upgrade`, the port forwarder may still be an earlier version's, which forwards nothing.
   const isForwarded = isRootless(spec) && await platform.disk.stat(etcdSocket(0)) !== null;
   const endpoints = spec.store.endpoints.map((each, i) => isForwarded ? `unix:${etcdSocket(i)}` : each);

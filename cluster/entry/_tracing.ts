@@ -1,6 +1,6 @@
 import type { Component, Platform } from "../../platform/mod.ts";
 import { createTracer, openTraceFile, type Tracer } from "../../platform/tracing/mod.ts";
-import { layout } from "../home.ts";
+import { layout } from "../directory/home.ts";
 
 export interface ComponentTracer {
   readonly tracer: Tracer;

@@ -1,5 +1,5 @@
 import { createLocalVolumes, type LocalVolumes } from "../../controllers/mod.ts";
-import { dataDirectory, layout } from "../home.ts";
+import { dataDirectory, layout } from "../directory/home.ts";
 import type { Entry } from "./_entry.ts";
 
 /** The local volumes of this machine. */

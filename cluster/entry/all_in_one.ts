@@ -4,7 +4,7 @@ import { createMetrics, gatherEntropy } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { ComponentKind } from "../model/components.ts";
 import { type Instance, instancesOf } from "../model/topology.ts";
-import { InstancePool } from "../supervisor/pool.ts";
+import { InstancePool } from "../host/supervisor/pool.ts";
 import { type Entry, runEntry, showProcess } from "./_entry.ts";
 import { apiserver } from "./apiserver.ts";
 import { balancer } from "./balancer.ts";

@@ -1,12 +1,12 @@
 import type { Component } from "../../platform/mod.ts";
-import { type BalancerConfig, startBalancer } from "../components/balancer.ts";
-import { layout } from "../home.ts";
+import { type BalancerConfig, startBalancer } from "../host/balancer/balancer.ts";
+import { layout } from "../directory/home.ts";
 import { maxControlPlanes } from "../model/limits.ts";
 import { ownMachine } from "../model/roster.ts";
 import { hasControlPlane, numberedInstance, tcpEndpoint, topologyOf } from "../model/topology.ts";
-import { withMappings } from "../network/port_mappings.ts";
-import { withPodAccess } from "../rootless/pod_access.ts";
-import { showUnexplainedMemory } from "../supervisor/memory_watch.ts";
+import { withMappings } from "../host/network/port_mappings.ts";
+import { withPodAccess } from "../host/rootless/pod_access.ts";
+import { showUnexplainedMemory } from "../host/supervisor/memory_watch.ts";
 import { type Entry, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";

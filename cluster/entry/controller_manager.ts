@@ -1,9 +1,9 @@
 import type { Component, HttpClient } from "../../platform/mod.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import { connectLocalVolumes } from "../../controllers/mod.ts";
-import { volumeOrigin } from "../machines/node_origins.ts";
+import { volumeOrigin } from "../operations/machines/node_origins.ts";
 import { podPrefix } from "../model/addresses.ts";
-import { createKubeletLiveness } from "../components/kubelet_liveness.ts";
+import { createKubeletLiveness } from "../host/supervisor/kubelet_liveness.ts";
 import { startControllerManagerInstance } from "../wiring/controller_manager.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, readIdentity, readPkiFile, runEntry } from "./_entry.ts";

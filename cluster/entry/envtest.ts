@@ -4,10 +4,10 @@
  */
 import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { startKubeApiServer } from "../envtest/kube_apiserver.ts";
-import { envtestModes, modeVariable } from "../envtest/modes.ts";
-import { startTestServer } from "../envtest/server.ts";
-import { runStandIn, type StandIn } from "../envtest/stand_in.ts";
+import { startKubeApiServer } from "../compat/envtest/kube_apiserver.ts";
+import { envtestModes, modeVariable } from "../model/envtest_modes.ts";
+import { startTestServer } from "../compat/envtest/server.ts";
+import { runStandIn, type StandIn } from "../compat/envtest/stand_in.ts";
 import type { ChildMessage } from "../npm/child_cluster.ts";
 
 async function start({ program, args, report, ...given }: StandIn): Promise<Component | void> {
@@ -16,7 +16,7 @@ async function start({ program, args, report, ...given }: StandIn): Promise<Comp
   const platform = createDenoPlatform({ component: "envtest", logLevel: "warn" });
   forgetStart(platform.timers);
   if (program !== "standalone") return await startKubeApiServer(args, { mode, warn: report }, platform);
-  const keys = await (await import("../envtest/standalone.ts")).createTestKeys("admin");
+  const keys = await (await import("../compat/envtest/standalone.ts")).createTestKeys("admin");
   const server = await startTestServer({ ...keys, mode, host: "127.0.0.1", port: 0 }, platform);
   await server.ready;
   const kubeconfig = Deno.makeTempFileSync({ prefix: "sauropod-envtest-", suffix: ".json" });

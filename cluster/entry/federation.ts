@@ -1,5 +1,5 @@
 import type { Component } from "../../platform/mod.ts";
-import { withHubNetwork } from "../network/hub_network.ts";
+import { withHubNetwork } from "../host/network/hub_network.ts";
 import { startFederationInstance } from "../wiring/federation.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";

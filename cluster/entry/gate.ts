@@ -1,15 +1,15 @@
 import { createDenoPlatform, postHttps } from "../../platform/deno/mod.ts";
-import { forwardPort, portForwardsOf } from "../rootless/port_forward.ts";
-import { serveEgress } from "../rootless/egress.ts";
-import { isEgressDenied, serveTcpEgress } from "../rootless/tcp_egress.ts";
-import { servePulls } from "../rootless/pulls.ts";
-import { layout } from "../home.ts";
-import { openImageStore } from "../images.ts";
+import { forwardPort, portForwardsOf } from "../host/rootless/port_forward.ts";
+import { serveEgress } from "../host/rootless/egress.ts";
+import { isEgressDenied, serveTcpEgress } from "../host/rootless/tcp_egress.ts";
+import { servePulls } from "../host/rootless/pulls.ts";
+import { layout } from "../directory/home.ts";
+import { openImageStore } from "../host/images/mod.ts";
 import { clusterCidr } from "../model/addresses.ts";
-import { mappedPortForwards } from "../network/port_mappings.ts";
-import { identify, recordProcess } from "../host/processes.ts";
-import { readOwnSpec } from "../spec_file.ts";
-import { listenWhenPossible } from "../components/outside_listener.ts";
+import { mappedPortForwards } from "../host/network/port_mappings.ts";
+import { identify, recordProcess } from "../system/processes.ts";
+import { readOwnSpec } from "../directory/spec_file.ts";
+import { listenWhenPossible } from "../host/balancer/outside_listener.ts";
 
 // The port forwarder of a rootless cluster, and its only Deno process on the host's network. It forwards the API's
 // port and mapped ports, pulls images, and carries the egress of pods and the control plane. It starts before the
@@ -25,7 +25,7 @@ await serveTcpEgress(`unix:${layout.outlet}`, (host) => isEgressDenied(host, clu
 await serveEgress(`unix:${layout.egress}`, { postHttps, http: network.http }, network.frames);
 if (spec.store !== undefined) {
   const [{ forwardEtcd }, { readTls }] = await Promise.all([
-    import("../rootless/etcd_egress.ts"),
+    import("../host/rootless/etcd_egress.ts"),
     import("./_store.ts"),
   ]);
   await forwardEtcd(spec.store.endpoints, spec.store.tls ? readTls(spec.store) : null, platform);

@@ -3,10 +3,10 @@ import type { Component, TlsIdentity } from "../../platform/mod.ts";
 import type { ImageStore, PodNetwork } from "../../containers/mod.ts";
 import { type ContainerParts, type KubeletDeps, startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, certificates, http2, loadArchives } from "../../platform/deno/mod.ts";
-import { addOnPrograms } from "../addons.ts";
-import { criOf } from "../components/cri.ts";
-import { hasManyIds } from "../rootless/ids.ts";
-import { layout } from "../home.ts";
+import { addOnPrograms } from "../host/addons/addons.ts";
+import { criOf } from "../host/runtime/cri.ts";
+import { hasManyIds } from "../host/rootless/ids.ts";
+import { layout } from "../directory/home.ts";
 import { cgroupNameOf, hasOtherMachines, kubeletPort, podPrefix, proxyMetricsPort } from "../model/addresses.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { kubeletConfig } from "../wiring/kubelet.ts";
@@ -15,7 +15,7 @@ import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { maintainWorkerNetwork } from "./_network.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 import { isRootless } from "../model/spec.ts";
-import { ownMark } from "../lifecycle/cluster_mark.ts";
+import { ownMark } from "../operations/control/cluster_mark.ts";
 
 /**
  * The disk is its user's, not the node's: upstream's parts of it would evict all pods of whoever has a tenth left, though
@@ -71,8 +71,8 @@ async function machineDeps(
   { client, tls, images }: { client: RestClient; tls: TlsIdentity; images: ImageStore | undefined },
 ): Promise<Pick<KubeletDeps, "machineHandler" | "copyImage">> {
   const { spec, currentSpec, platform: { network, timers } } = entry;
-  const { createMachineHandler } = await import("../machines/kubelet_api.ts");
-  const { createImageCopier } = await import("../machines/images.ts");
+  const { createMachineHandler } = await import("../operations/machines/kubelet_api.ts");
+  const { createImageCopier } = await import("../operations/machines/images.ts");
   const volumes = async () => (await import("./_volumes.ts")).openLocalVolumes(entry);
   return {
     machineHandler: createMachineHandler({ volumes, images, timers }),
@@ -92,9 +92,9 @@ async function machineDeps(
 
 /** Loaded when needed: where containers are processes nobody has images. */
 async function containersOf({ spec, platform }: Entry, network: PodNetwork): Promise<ContainerParts> {
-  const { openImageStore } = await import("../images.ts");
+  const { openImageStore } = await import("../host/images/mod.ts");
   const [store, archives] = await Promise.all([openImageStore(platform), loadArchives()]);
-  const { withRemotePulls } = await import("../rootless/pulls.ts");
+  const { withRemotePulls } = await import("../host/rootless/pulls.ts");
   const images = isRootless(spec) ? withRemotePulls(store, `unix:${layout.pulls}`, platform.network.frames) : store;
   return {
     cluster: cgroupNameOf(spec),

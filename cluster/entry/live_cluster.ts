@@ -3,9 +3,9 @@
  * The cluster lasts until standard input closes, which also happens when that program is killed.
  */
 import { errorMessage } from "../../base/errors.ts";
-import { CliError } from "../errors.ts";
-import { onSignals } from "../host/processes.ts";
-import { startLiveCluster } from "../live_cluster.ts";
+import { CliError } from "../system/errors.ts";
+import { onSignals } from "../system/processes.ts";
+import { startLiveCluster } from "../operations/lifecycle/live_cluster.ts";
 import type { ChildMessage } from "../npm/child_cluster.ts";
 
 function send(message: ChildMessage): void {

@@ -1,14 +1,15 @@
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { layout, writeTextAtomic } from "../home.ts";
-import { liveControl } from "../lifecycle/lifecycle.ts";
-import type { PodRoutes } from "../machines/controller.ts";
-import { followRoster } from "../machines/follower.ts";
-import type { VirtualIp } from "../machines/virtual_ip.ts";
+import { layout } from "../directory/home.ts";
+import { writeTextAtomic } from "../system/files.ts";
+import { liveControl } from "../operations/control/processes.ts";
+import type { PodRoutes } from "../operations/machines/controller.ts";
+import { followRoster } from "../operations/machines/follower.ts";
+import type { VirtualIp } from "../operations/machines/virtual_ip.ts";
 import { topologyOf, workersOf } from "../model/topology.ts";
-import { clusterNetworkOf, createNetworkLauncher } from "../network/pod_network.ts";
-import { linkWith } from "../network/virtual_ip.ts";
-import { forwardPort } from "../rootless/port_forward.ts";
+import { clusterNetworkOf, createNetworkLauncher } from "../host/network/pod_network.ts";
+import { linkWith } from "../host/network/virtual_ip.ts";
+import { forwardPort } from "../host/rootless/port_forward.ts";
 import { startMachinesInstance } from "../wiring/machines.ts";
 import { type Entry, runEntry } from "./_entry.ts";
 

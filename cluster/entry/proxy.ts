@@ -2,7 +2,7 @@ import { openNetfilter } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { inRanges, type Kernel, startProxy } from "../../proxy/mod.ts";
 import { hasCniNetwork } from "../model/runtimes.ts";
-import { podRangesOf, readMachine, workerNetworkOf } from "../network/pod_network.ts";
+import { podRangesOf, readMachine, workerNetworkOf } from "../host/network/pod_network.ts";
 import { loadBalancerCidr, nodeOfPod, serviceCidr, simulatedRange } from "../model/addresses.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";

@@ -1,9 +1,9 @@
 /** Saves one scheduled backup, and then removes the oldest. argv: the cluster's name. */
 import { errorMessage } from "../../base/errors.ts";
-import { saveCluster } from "../backup/save.ts";
-import { backupDirectory, prune, removeDrafts, scheduledPath } from "../backup/schedule.ts";
-import { toolPlatform } from "../lifecycle/lifecycle.ts";
-import { requireSpec } from "../spec_file.ts";
+import { saveCluster } from "../operations/backup/save.ts";
+import { backupDirectory, prune, removeDrafts, scheduledPath } from "../operations/backup/schedule.ts";
+import { toolPlatform } from "../host/access/tool_platform.ts";
+import { requireSpec } from "../directory/spec_file.ts";
 
 async function save(name: string): Promise<void> {
   const platform = toolPlatform();

@@ -1,8 +1,8 @@
 import type { Component } from "../../platform/mod.ts";
 import { loadUserModules } from "../../platform/deno/mod.ts";
 import type { SchedulingTiming } from "../../scheduler/mod.ts";
-import { layout } from "../home.ts";
-import { schedulingOf } from "../components/scheduling.ts";
+import { layout } from "../directory/home.ts";
+import { schedulingOf } from "../wiring/scheduling.ts";
 import { startSchedulerInstance } from "../wiring/scheduler.ts";
 import { outboundClients } from "./_egress.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";

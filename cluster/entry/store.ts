@@ -1,10 +1,10 @@
 import { utf8 } from "../../base/bytes.ts";
 import type { Component } from "../../platform/mod.ts";
 import { StoreError } from "../../store/mod.ts";
-import { problemPath, repairHint } from "../components/member_problems.ts";
+import { problemPath, repairHint } from "../host/store/member_problems.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { removedExitCode } from "../model/supervision.ts";
-import { changeSpec } from "../spec_file.ts";
+import { changeSpec } from "../directory/spec_file.ts";
 import { startStoreInstance, wasRemoved } from "../wiring/store.ts";
 import { type Entry, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
@@ -43,7 +43,7 @@ async function refuseIfDamaged({ spec, instance, platform }: Entry, error: unkno
 /** Where all share this process, it begins again, without the member. */
 async function endRemoved(spec: ClusterSpec, name: string): Promise<void> {
   if (spec.allInOne !== true) Deno.exit(removedExitCode);
-  const { withoutMember } = await import("../reshape/members.ts");
+  const { withoutMember } = await import("../operations/reshape/members.ts");
   await changeSpec(Deno.cwd(), withoutMember(name));
   Deno.exit(1);
 }

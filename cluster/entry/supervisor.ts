@@ -1,23 +1,23 @@
 import { poll } from "../../platform/async/mod.ts";
 import { collectAtRest, createDenoPlatform, forgetStart, keepWritingCounts } from "../../platform/deno/mod.ts";
-import { EntryFiles } from "../bundle.ts";
-import { superviseRelay } from "../rootless/relay.ts";
+import { EntryFiles } from "../directory/bundle.ts";
+import { superviseRelay } from "../host/rootless/relay.ts";
 import { engineFlags, largeHeapEngineFlags } from "../model/engine_flags.ts";
-import { takeHandover } from "../supervisor/handover.ts";
-import { layout } from "../home.ts";
+import { takeHandover } from "../host/supervisor/handover.ts";
+import { layout } from "../directory/home.ts";
 import { instancesOfKind, processesOf } from "../model/topology.ts";
-import { ClusterLinks } from "../network/cluster_links.ts";
-import { clusterNetworkOf } from "../network/pod_network.ts";
-import { identify, onSignals, recordProcess } from "../host/processes.ts";
-import { holdOwnBundle } from "../own_bundle.ts";
-import { denoRun, ownProgram } from "../program.ts";
-import type { renewCertificates } from "../pki/renewal.ts";
+import { ClusterLinks } from "../host/network/cluster_links.ts";
+import { clusterNetworkOf } from "../host/network/pod_network.ts";
+import { identify, onSignals, recordProcess } from "../system/processes.ts";
+import { holdOwnBundle } from "../directory/own_bundle.ts";
+import { denoRun, ownProgram } from "../directory/program.ts";
+import type { renewCertificates } from "../host/pki/renewal.ts";
 import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
-import { changeSpec, readOwnSpec } from "../spec_file.ts";
-import { startSupervisor } from "../supervisor/supervisor.ts";
+import { changeSpec, readOwnSpec } from "../directory/spec_file.ts";
+import { startSupervisor } from "../host/supervisor/supervisor.ts";
 import { components, entryOf } from "../model/components.ts";
 import { clientsStartMs } from "../model/supervision.ts";
-import { storeEnvironment } from "../components/store_environment.ts";
+import { storeEnvironment } from "../host/store/store_environment.ts";
 import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
 
 // argv: the data directory, and perhaps --defer-standbys. Started detached by `cluster up` and `cluster start`; ends by
@@ -44,7 +44,7 @@ const supervisor = startSupervisor({
   defersStandbys: Deno.args.includes("--defer-standbys"),
   // Here, and not in the CLI: a rootless cluster's links and mounts are in this process's namespaces.
   async cleanUp() {
-    const { removeFormerWorkers, sweepContainers } = await import("../lifecycle/cleanup.ts");
+    const { removeFormerWorkers, sweepContainers } = await import("../operations/control/cleanup.ts");
     const current = readOwnSpec();
     // The cluster runs the pods of a removed machine elsewhere.
     await (current.isRemoved ? sweepContainers(current.name) : removeFormerWorkers(current, platform));
@@ -52,7 +52,7 @@ const supervisor = startSupervisor({
   relink: () => links.reconcile(),
   onMemberRemoved: ({ name }) => {
     // Loaded when first needed: members come and go seldom.
-    void import("../reshape/members.ts")
+    void import("../operations/reshape/members.ts")
       .then(({ withoutMember }) => changeSpec(Deno.cwd(), withoutMember(name)))
       .then(() => supervisor.reload())
       .catch((error) =>
@@ -63,8 +63,8 @@ const supervisor = startSupervisor({
     // Loaded when first needed: most supervisors never see a leader die.
     if (components[instance.kind].lease === undefined) return;
     const [{ releaseLeaseOf }, { adminClient }] = await Promise.all([
-      import("../supervisor/lease_release.ts"),
-      import("../api_access.ts"),
+      import("../host/supervisor/lease_release.ts"),
+      import("../host/access/api_access.ts"),
     ]);
     await releaseLeaseOf(instance, () => adminClient(spec, platform), platform);
   },
@@ -82,11 +82,11 @@ const supervisor = startSupervisor({
 await supervisor.ready;
 await reportLiveMemoryOnSignal("supervisor");
 // Loaded here: the first component starts sooner.
-const { startCertificateRenewal } = await import("../pki/renewal.ts");
+const { startCertificateRenewal } = await import("../host/pki/renewal.ts");
 const certificates = startCertificateRenewal(
   layout.pki,
   async ({ certificates, wasTooLate }) => {
-    const { renewInKubeconfigs } = await import("../kubeconfig/kubeconfig_file.ts");
+    const { renewInKubeconfigs } = await import("../host/kubeconfig/kubeconfig_file.ts");
     await renewInKubeconfigs(Deno.cwd(), certificates)
       .catch((error) => platform.log.error("cannot renew the kubeconfig", { error: String(error) }));
     await using _turn = wasTooLate ? null : await awaitTurn();
@@ -100,8 +100,8 @@ const certificates = startCertificateRenewal(
 async function awaitTurn(): Promise<AsyncDisposable | null> {
   if (readOwnSpec().machineId === undefined) return null;
   const [{ lockRestarts }, { liveControl }] = await Promise.all([
-    import("../machines/restart_lock.ts"),
-    import("../lifecycle/lifecycle.ts"),
+    import("../operations/machines/restart_lock.ts"),
+    import("../operations/control/processes.ts"),
   ]);
   const control = liveControl(spec.name, platform);
   const tryLock = () => lockRestarts(control, 60_000).then((lock) => ({ lock }), () => null);
@@ -112,15 +112,15 @@ async function awaitTurn(): Promise<AsyncDisposable | null> {
 async function renewalOf({ joined }: ClusterSpec): Promise<typeof renewCertificates | undefined> {
   if (joined === undefined || !isWorkerOnly(spec)) return undefined;
   const [{ renewByRequest }, { adminClient }] = await Promise.all([
-    import("../machines/renewal.ts"),
-    import("../api_access.ts"),
+    import("../operations/machines/renewal.ts"),
+    import("../host/access/api_access.ts"),
   ]);
   return (directory, now) =>
     renewByRequest(joined, { directory, now }, { ...platform, client: adminClient(spec, platform) });
 }
 
 const backups = new AbortController();
-void (await import("../backup/schedule.ts")).runBackupSchedule(readOwnSpec, backups.signal, platform);
+void (await import("../operations/backup/schedule.ts")).runBackupSchedule(readOwnSpec, backups.signal, platform);
 
 forgetStart(platform.timers, { othersStartMs: clientsStartMs(processesOf(spec)) });
 keepWritingCounts(platform);

@@ -2,7 +2,7 @@
 import { runVerb } from "../../cli/frame.ts";
 import { start } from "../../cli/verbs/start.ts";
 import { up } from "../../cli/verbs/up.ts";
-import { holdOwnBundle } from "../own_bundle.ts";
+import { holdOwnBundle } from "../directory/own_bundle.ts";
 
 /** @returns the exit code */
 export function run(args: readonly string[]): Promise<number> {

@@ -1,8 +1,6 @@
 import type { ProfileSettings } from "../../scheduler/mod.ts";
-import type { ApiServerOptions } from "../components/api_server_options.ts";
-import type { StoreOptions } from "../components/store_options.ts";
-import type { JoinedMachine } from "../machines/spec.ts";
-import type { StoredOptions } from "../options.ts";
+import type { ApiServerOptions, StoredOptions, StoreOptions } from "./stored_options.ts";
+import type { JoinedMachine } from "./joined.ts";
 import type { AddOn } from "./add_ons.ts";
 import type { RosterFields } from "./roster.ts";
 import type { WorkerRuntime } from "./runtimes.ts";

@@ -20,7 +20,7 @@ import {
   topologyOf,
 } from "./topology.ts";
 import type { ClusterSpec } from "./spec.ts";
-import { parseSpec } from "../spec_file.ts";
+import { parseSpec } from "../directory/spec_file.ts";
 
 function spec(more: Partial<ClusterSpec> = {}): ClusterSpec {
   return {

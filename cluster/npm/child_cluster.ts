@@ -6,10 +6,8 @@ import { createInterface } from "node:readline";
 import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
 import { createNodePlatform } from "../../platform/node/mod.ts";
 import { isCompiled, packagedEnvtestBundle, programFile } from "../../platform/program/mod.ts";
-import type { EnvtestMode } from "../envtest/modes.ts";
-import type { Progress } from "../lifecycle/wait_ready.ts";
-import type { ClusterOptions, LiveCluster } from "../live_cluster.ts";
-import { engineFlags } from "../model/engine_flags.ts";
+import { engineFlags, type EnvtestMode } from "../model/mod.ts";
+import type { ClusterOptions, LiveCluster, Progress } from "../operations/lifecycle/mod.ts";
 import { findDeno } from "./find_deno.ts";
 
 /** One line of the child's standard output. */

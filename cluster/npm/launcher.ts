@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { dirname } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { engineFlags } from "../model/engine_flags.ts";
+import { engineFlags } from "../model/mod.ts";
 import { findDeno } from "./find_deno.ts";
 import { startedAs } from "./started_as.ts";
 

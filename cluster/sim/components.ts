@@ -3,17 +3,21 @@ import { omitUndefined } from "../../base/objects.ts";
 import { startKubelet } from "../../kubelet/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import type { PodRoutes } from "../machines/controller.ts";
-import type { ComponentKind } from "../model/components.ts";
-import { apiServerConfig } from "../wiring/apiserver.ts";
-import { apiTransport, componentClient } from "../wiring/clients.ts";
-import type { InstanceContext } from "../wiring/context.ts";
-import { startControllerManagerInstance } from "../wiring/controller_manager.ts";
-import { startFederationInstance } from "../wiring/federation.ts";
-import { kubeletConfig } from "../wiring/kubelet.ts";
-import { startMachinesInstance } from "../wiring/machines.ts";
-import { startSchedulerInstance } from "../wiring/scheduler.ts";
-import { connectMembers, startStoreInstance } from "../wiring/store.ts";
+import type { PodRoutes } from "../operations/machines/mod.ts";
+import type { ComponentKind } from "../model/mod.ts";
+import {
+  apiServerConfig,
+  apiTransport,
+  componentClient,
+  connectMembers,
+  type InstanceContext,
+  kubeletConfig,
+  startControllerManagerInstance,
+  startFederationInstance,
+  startMachinesInstance,
+  startSchedulerInstance,
+  startStoreInstance,
+} from "../wiring/mod.ts";
 
 /** A component that was started. */
 export interface Running {

@@ -2,13 +2,17 @@ import { isAlreadyExists } from "../../client/mod.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 import { createSimAuthority, type SimHost, type World } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import { applySpec, componentsReady } from "../lifecycle/cluster_control.ts";
-import { joinedSpec, joinObjects, sharedSpec } from "../machines/join_objects.ts";
-import { awaitRange, makeNode, workerNumberOf } from "../machines/node.ts";
-import { apiServerPort } from "../model/addresses.ts";
-import type { ClusterSpec } from "../model/spec.ts";
-import { applySpecChange, type Reshaping } from "../reshape/reshaping.ts";
-import { replaceComponents } from "../reshape/upgrade.ts";
+import { applySpec, componentsReady } from "../operations/control/mod.ts";
+import {
+  awaitRange,
+  joinedSpec,
+  joinObjects,
+  makeNode,
+  sharedSpec,
+  workerNumberOf,
+} from "../operations/machines/mod.ts";
+import { apiServerPort, type ClusterSpec } from "../model/mod.ts";
+import { applySpecChange, replaceComponents, type Reshaping } from "../operations/reshape/mod.ts";
 import { callLimitMs } from "./limits.ts";
 import { type SimKind, SimProcess } from "./process.ts";
 import { type SimSite, SimSupervisor } from "./supervisor.ts";

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../api/meta.ts";
 import { type ResourceInfo, resources } from "../../api/resources.ts";
 import { textOfFile } from "../../base/text_file.ts";
-import { objectsOfText } from "../manifest_text.ts";
+import { objectsOfText } from "../operations/lifecycle/mod.ts";
 
 /** Objects to apply, or the path of a YAML file with any number of documents. */
 export type Manifest = string | KubeObject | readonly KubeObject[];

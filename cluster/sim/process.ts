@@ -1,10 +1,8 @@
 import type { Platform, Timers } from "../../platform/mod.ts";
 import type { SimHost } from "../../platform/sim/mod.ts";
-import { removedExitCode, stopGraceMs } from "../model/supervision.ts";
-import type { Instance } from "../model/topology.ts";
-import { InstancePool } from "../supervisor/pool.ts";
-import type { InstanceContext } from "../wiring/context.ts";
-import { wasRemoved } from "../wiring/store.ts";
+import { type Instance, removedExitCode, stopGraceMs } from "../model/mod.ts";
+import { InstancePool } from "../host/supervisor/mod.ts";
+import { type InstanceContext, wasRemoved } from "../wiring/mod.ts";
 import type { Running } from "./components.ts";
 
 /** A worker is a kubelet with hollow containers: records, no processes. `machines` exists once a machine has joined. */

@@ -1,7 +1,7 @@
 import type { DaemonSet, Deployment, Node, Pod, ReplicaSet, StatefulSet } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { type ResourceInfo, resources } from "../../api/resources.ts";
-import { isReady } from "../model/ready.ts";
+import { isReady } from "../model/mod.ts";
 
 export interface ReadyTarget {
   readonly info: ResourceInfo;

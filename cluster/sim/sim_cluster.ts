@@ -9,11 +9,8 @@ import {
   type WorldOptions,
 } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import { maxControlPlanes } from "../model/limits.ts";
-import type { TimerProfile } from "../model/timers.ts";
-import { instancesOfKind } from "../model/topology.ts";
-import { scaleControlPlanes } from "../reshape/control_planes.ts";
-import { scaleWorkers } from "../reshape/nodes.ts";
+import { instancesOfKind, maxControlPlanes, type TimerProfile } from "../model/mod.ts";
+import { scaleControlPlanes, scaleWorkers } from "../operations/reshape/mod.ts";
 import { driveClient } from "./drive_client.ts";
 import { Driver } from "./driver.ts";
 import { type Duration, milliseconds } from "./duration.ts";

@@ -1,9 +1,7 @@
 import { isControllerEnabled } from "../../api/controller_names.ts";
 import { kindsWith } from "../../api/kinds/gated.ts";
 import type { ApiServerConfig } from "../../apiserver/mod.ts";
-import { serviceCidr, simulatedRange } from "../model/addresses.ts";
-import { isHub } from "../model/spec.ts";
-import { tcpEndpoint } from "../model/topology.ts";
+import { isHub, serviceCidr, simulatedRange, tcpEndpoint } from "../model/mod.ts";
 import type { InstanceContext } from "./context.ts";
 
 /** The part of an apiserver's configuration that follows from the topology and the spec. @param keys sign and verify tokens */

@@ -1,8 +1,7 @@
-import { alignsRequests } from "../model/timers.ts";
+import { alignsRequests, apiServerUrls } from "../model/mod.ts";
 import { createRestClient, createTransport, type Transport, type TransportOptions } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { TlsIdentity } from "../../platform/mod.ts";
-import { apiServerUrls } from "../model/topology.ts";
 import type { InstanceContext } from "./context.ts";
 
 /** For requests that are under way when the apiservers change. Watches are opened again after it. */

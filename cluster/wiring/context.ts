@@ -1,7 +1,5 @@
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
-import type { ClusterSpec } from "../model/spec.ts";
-import type { ClusterTimers } from "../model/timers.ts";
-import type { Instance } from "../model/topology.ts";
+import type { ClusterSpec, ClusterTimers, Instance } from "../model/mod.ts";
 
 /**
  * The context of an instance, from the host that starts it: a process of its own, the all-in-one process, or the

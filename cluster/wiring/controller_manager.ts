@@ -1,12 +1,10 @@
-import { alignsRequests } from "../model/timers.ts";
+import { alignsRequests, bareNodesCidr, hollowSlowness, loadBalancerCidr } from "../model/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { createBatchingTransport, type Transport } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { type ControllerManagerConfig, startControllerManager } from "../../controllers/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { machineAnnotation } from "../machines/spec.ts";
-import { bareNodesCidr, loadBalancerCidr } from "../model/addresses.ts";
-import { hollowSlowness } from "../model/timers.ts";
+import { machineAnnotation } from "../../api/volume_binding.ts";
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 

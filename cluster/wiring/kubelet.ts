@@ -1,12 +1,10 @@
-import { alignsRequests } from "../model/timers.ts";
+import { alignsRequests, dnsServiceAddress, hasOtherMachines, tcpEndpoint } from "../model/mod.ts";
 import { uninitializedTaint } from "../../api/cloud.ts";
 import { diskLabel, machineAnnotation, otherDiskLabel } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
 import type { KubeletConfig } from "../../kubelet/mod.ts";
-import { hasDns } from "../addons.ts";
-import { layout } from "../home.ts";
-import { dnsServiceAddress, hasOtherMachines } from "../model/addresses.ts";
-import { tcpEndpoint } from "../model/topology.ts";
+import { hasDns } from "../host/addons/mod.ts";
+import { layout } from "../directory/mod.ts";
 import type { InstanceContext } from "./context.ts";
 
 /** The part of a kubelet's configuration that follows from the topology and the spec. */

@@ -1,14 +1,22 @@
 import { createRestClient, type LeaderElection, runLeaderElection } from "../../client/mod.ts";
 import type { Certificates, Component } from "../../platform/mod.ts";
-import { storeAccess } from "../components/store_access.ts";
-import { type PodRoutes, startMachineController } from "../machines/controller.ts";
-import { runMembershipController } from "../machines/membership_controller.ts";
-import { holdVirtualIp, type VirtualIp } from "../machines/virtual_ip.ts";
-import { podPrefix } from "../model/addresses.ts";
-import { apiNames } from "../model/components.ts";
-import { ownMachine } from "../model/roster.ts";
-import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
-import { hasControlPlane, topologyOf } from "../model/topology.ts";
+import { storeAccess } from "../host/store_client/mod.ts";
+import {
+  holdVirtualIp,
+  type PodRoutes,
+  runMembershipController,
+  startMachineController,
+  type VirtualIp,
+} from "../operations/machines/mod.ts";
+import {
+  apiNames,
+  type ClusterSpec,
+  hasControlPlane,
+  isWorkerOnly,
+  ownMachine,
+  podPrefix,
+  topologyOf,
+} from "../model/mod.ts";
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 

@@ -1,8 +1,8 @@
-import { alignsRequests } from "../model/timers.ts";
+import { alignsRequests } from "../model/mod.ts";
 import { createBatchingTransport, type Transport } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { type Scheduler, type SchedulerConfig, type SchedulerDeps, startScheduler } from "../../scheduler/mod.ts";
-import { schedulingOf } from "../components/scheduling.ts";
+import { schedulingOf } from "./scheduling.ts";
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 

@@ -12,12 +12,16 @@ import {
   StoreError,
   storeLimits,
 } from "../../store/mod.ts";
-import { storeAccess } from "../components/store_access.ts";
-import { installStaged, storeIdOf, watermarkOf } from "../components/store_data.ts";
-import { memberOptions } from "../components/store_options.ts";
-import { firstStoreMembers, storeName } from "../model/addresses.ts";
-import { maxControlPlanes } from "../model/limits.ts";
-import { localMemberAddresses, raftMembersOf, storeClientAddresses } from "../model/topology.ts";
+import { installStaged, storeAccess, storeIdOf, watermarkOf } from "../host/store_client/mod.ts";
+import { memberOptions } from "../host/store/mod.ts";
+import {
+  firstStoreMembers,
+  localMemberAddresses,
+  maxControlPlanes,
+  raftMembersOf,
+  storeClientAddresses,
+  storeName,
+} from "../model/mod.ts";
 import type { InstanceContext } from "./context.ts";
 
 /** Telling of a new leader waits until the first writes through it are answered. */

@@ -1,4 +1,4 @@
-import { failedError } from "../../cluster/errors.ts";
+import { failedError } from "../../cluster/system/errors.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { apiFaults, crashPlans, type Fault, faultText, seededPlans, type StepActivity } from "./faults.ts";

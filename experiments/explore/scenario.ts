@@ -3,9 +3,9 @@ import { parseYaml } from "../../api/codec/yaml.ts";
 import { isRecord, type Json } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { errorMessage } from "../../base/errors.ts";
-import { CliError, usageError } from "../../cluster/errors.ts";
-import { objectsOfText } from "../../cluster/manifest_text.ts";
-import { readUserFile } from "../../cluster/user_file.ts";
+import { CliError, usageError } from "../../cluster/system/errors.ts";
+import { objectsOfText } from "../../cluster/operations/lifecycle/manifest_text.ts";
+import { readUserFile } from "../../cluster/system/user_file.ts";
 import type { Ignored } from "./state.ts";
 
 /** Deletions come first. */

@@ -1,7 +1,7 @@
 /** `deno task soak:broken`: holds lasting faults side by side, each in a process and a network namespace of its own. */
 import { parseArgs } from "node:util";
-import { tryRead } from "../../cluster/host/files.ts";
-import { onSignals, signalProcess } from "../../cluster/host/processes.ts";
+import { tryRead } from "../../cluster/system/files.ts";
+import { onSignals, signalProcess } from "../../cluster/system/processes.ts";
 import { unshareArgs } from "../../containers/testing/own_network.ts";
 import { findTool } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";

@@ -1,10 +1,10 @@
 /** Samples the memory, CPU time and log size of every process of the clusters in a directory. */
 import { procStatField } from "../../base/proc_stat.ts";
-import { layout } from "../../cluster/home.ts";
-import { entriesOf, tryRead } from "../../cluster/host/files.ts";
-import { signalProcess } from "../../cluster/host/processes.ts";
+import { layout } from "../../cluster/directory/home.ts";
+import { entriesOf, tryRead } from "../../cluster/system/files.ts";
+import { signalProcess } from "../../cluster/system/processes.ts";
 import { instancesOfKind } from "../../cluster/model/topology.ts";
-import { parseSpec } from "../../cluster/spec_file.ts";
+import { parseSpec } from "../../cluster/directory/spec_file.ts";
 import { shell } from "../../experiments/machines.ts";
 import type { LiveMemory } from "../../platform/deno/live_memory.ts";
 import { until } from "../../platform/deno/test_wait.ts";

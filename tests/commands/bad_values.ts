@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { dashed, ValueError } from "../../base/values/mod.ts";
 import type { Argument } from "../../cli/verb.ts";
 import { leafVerbs } from "../../cli/verbs/testing.ts";
-import type { Flag } from "../../cluster/flag_types.ts";
-import { path, readValue } from "../../cluster/value_types.ts";
+import type { Flag } from "../../cluster/model/flag_types.ts";
+import { path, readValue } from "../../cluster/options/value_types.ts";
 import type { TestHome } from "../e2e/harness.ts";
 import { inputs, stateOf } from "./fixture.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { verifyBackup } from "../../cluster/backup/archive.ts";
-import { exists } from "../../cluster/host/files.ts";
+import { verifyBackup } from "../../cluster/operations/backup/archive.ts";
+import { exists } from "../../cluster/system/files.ts";
 import { readTree } from "../../cluster/testing.ts";
 import { type Ran, succeeded, type TestHome } from "../e2e/harness.ts";
 import { assertIntact, inputs, shape } from "./fixture.ts";

@@ -5,7 +5,7 @@
 import { utf8 } from "../../base/bytes.ts";
 import { parse, stringify } from "yaml";
 import { fetchedTool, kubectlTool } from "../../cli/npm_tools.ts";
-import { dataDirectory, layout } from "../../cluster/home.ts";
+import { dataDirectory, layout } from "../../cluster/directory/home.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { type Api, apiOver } from "./api.ts";

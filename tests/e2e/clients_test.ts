@@ -7,9 +7,9 @@ import {
   olderHelmTool,
   olderKubectlTool,
 } from "../../cli/npm_tools.ts";
-import { readIsolation } from "../../cluster/choose_runtime.ts";
-import { readTextIfPresent } from "../../cluster/home.ts";
-import { tryHost } from "../../cluster/host/trial.ts";
+import { readIsolation } from "../../cluster/host/runtime/choose_runtime.ts";
+import { readTextIfPresent } from "../../cluster/system/files.ts";
+import { tryHost } from "../../cluster/host/runtime/trial.ts";
 import { skipIf } from "../../platform/deno/test_tools.ts";
 import { TestHome } from "./harness.ts";
 

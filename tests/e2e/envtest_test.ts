@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ConfigMap, Pod } from "../../api/gen/types.ts";
 import { configMaps, namespaces, pods, serviceAccounts } from "../../api/resources.ts";
 import { isNotFound } from "../../client/mod.ts";
-import { EnvtestDriver } from "../../cluster/envtest/testing.ts";
+import { EnvtestDriver } from "../../cluster/compat/envtest/testing.ts";
 import { Cluster } from "../../mod.ts";
 import { cliFlags, processesUnder, run, succeeded, TestHome } from "./harness.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type Answer, type Loose, start, type TestServer, until } from "../../apiserver/testing.ts";
 import { fromLatin1, fromUtf8, toLatin1, utf8 } from "../../base/bytes.ts";
-import { createAuthority } from "../../cluster/pki/authority.ts";
+import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import { callHttps, createDenoPlatform, upgradeHttps } from "../../platform/deno/mod.ts";
 import type { ByteConnection, UpgradeAnswer } from "../../platform/mod.ts";
 import { SampleApiServer } from "./sample_apiserver.ts";

@@ -5,7 +5,7 @@ import { settle, start, type TestServer } from "../../apiserver/testing.ts";
 import { createRestClient } from "../../client/mod.ts";
 import { silentLog, testRandom } from "../../client/testing.ts";
 import { startControllerManager } from "../../controllers/mod.ts";
-import { createAuthority } from "../../cluster/pki/authority.ts";
+import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";

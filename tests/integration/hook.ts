@@ -1,7 +1,7 @@
 import { encodeBase64 } from "../../base/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { Loose } from "../../apiserver/testing.ts";
-import { type CertificateAuthority, createAuthority } from "../../cluster/pki/authority.ts";
+import { type CertificateAuthority, createAuthority } from "../../cluster/host/authority/mod.ts";
 
 /** A webhook on a loopback port, over real TLS; `answer` decides, `asked` remembers. */
 export class Hook implements AsyncDisposable {

@@ -3,7 +3,7 @@ import { configMaps, namespaces, pods, serviceAccounts } from "../../api/resourc
 import type { ConfigMap, Pod } from "../../api/gen/types.ts";
 import { createApiServer } from "../../apiserver/mod.ts";
 import { createRestClient, isNotFound, type RestClient, type Transport } from "../../client/mod.ts";
-import { createAuthority, createSigningKey } from "../../cluster/pki/authority.ts";
+import { createAuthority, createSigningKey } from "../../cluster/host/authority/mod.ts";
 import { type KubeletConfig, startKubelet } from "../../kubelet/mod.ts";
 import { createProcessRuntime } from "../../kubelet/runtime/process/driver.ts";
 import { callHttps, createDenoPlatform, http2 } from "../../platform/deno/mod.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { toLatin1, utf8 } from "../../base/bytes.ts";
 import { type FrontProxy, startApiServer } from "../../apiserver/mod.ts";
-import { createAuthority, createSigningKey, type KeyPair } from "../../cluster/pki/authority.ts";
+import { createAuthority, createSigningKey, type KeyPair } from "../../cluster/host/authority/mod.ts";
 import { callHttps, createDenoPlatform } from "../../platform/deno/mod.ts";
 import { createLocalStore } from "../../store/mod.ts";
 

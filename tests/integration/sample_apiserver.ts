@@ -6,7 +6,7 @@ import type { TLSSocket } from "node:tls";
 import { encodeBase64 } from "../../base/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { Loose } from "../../apiserver/testing.ts";
-import { createAuthority } from "../../cluster/pki/authority.ts";
+import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import type { FrontProxy } from "../../apiserver/mod.ts";
 
 const group = "wardle.example.com";

@@ -3,7 +3,7 @@ import { events, namespaces, nodes, pods, priorityClasses, serviceAccounts } fro
 import type { CoreV1Event, Node, Pod, PriorityClass } from "../../api/gen/types.ts";
 import { createApiServer } from "../../apiserver/mod.ts";
 import { createRestClient, isConflict, type RestClient, type Transport } from "../../client/mod.ts";
-import { createSigningKey } from "../../cluster/pki/authority.ts";
+import { createSigningKey } from "../../cluster/host/authority/mod.ts";
 import { pollUntil } from "../../platform/async/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import type { PeerIdentity, Platform } from "../../platform/mod.ts";

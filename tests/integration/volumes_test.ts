@@ -3,7 +3,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass }
 import { nodes, persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "../../api/resources.ts";
 import { bindingMarks, diskLabel, isReachedFrom, localProvisioner, otherDiskLabel } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
-import { delayVolumeBinding } from "../../cluster/addons.ts";
+import { delayVolumeBinding } from "../../cluster/host/addons/addons.ts";
 import { connectLocalVolumes, serveLocalVolumes } from "../../controllers/mod.ts";
 import { createTimers } from "../../platform/deno/clock.ts";
 import type { HttpClient } from "../../platform/mod.ts";

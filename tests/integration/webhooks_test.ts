@@ -3,7 +3,7 @@ import { encodeBase64 } from "../../base/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { type Loose, start, type TestServer, until } from "../../apiserver/testing.ts";
 import { postHttps } from "../../platform/deno/mod.ts";
-import { createAuthority } from "../../cluster/pki/authority.ts";
+import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import { Hook } from "./hook.ts";
 
 const group = "/apis/admissionregistration.k8s.io/v1";

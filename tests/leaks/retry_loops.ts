@@ -1,7 +1,7 @@
 /** The retry loops that dial, on real sockets and a clock that runs a thousand times as fast. */
 import { configMaps } from "../../api/resources.ts";
 import { createInformer, createRestClient, createTransport } from "../../client/mod.ts";
-import { startBalancer } from "../../cluster/components/balancer.ts";
+import { startBalancer } from "../../cluster/host/balancer/balancer.ts";
 import type { Platform, Timers, TlsIdentity } from "../../platform/mod.ts";
 import { sleepBy } from "../../platform/sleep.ts";
 import { connectStore } from "../../store/mod.ts";

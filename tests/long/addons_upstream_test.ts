@@ -4,7 +4,7 @@ import { loggingObjects, logsPath, logStore } from "../../addons/logging/mod.ts"
 import { metricsObjects, metricsServer } from "../../addons/metrics/mod.ts";
 import { pods } from "../../api/resources.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
-import { createAuthority } from "../../cluster/pki/authority.ts";
+import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import { timersOf } from "../../cluster/model/timers.ts";
 import { startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, http2, selfSigned } from "../../platform/deno/mod.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { verifyBackup } from "../../cluster/backup/archive.ts";
-import { exists, tryRead } from "../../cluster/host/files.ts";
-import { isStopped } from "../../cluster/host/process_state.ts";
+import { verifyBackup } from "../../cluster/operations/backup/archive.ts";
+import { exists, tryRead } from "../../cluster/system/files.ts";
+import { isStopped } from "../../cluster/host/supervisor/process_state.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { run, succeeded, TestHome } from "../e2e/harness.ts";

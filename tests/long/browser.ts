@@ -1,5 +1,5 @@
 import { engineFlags } from "../../cluster/model/engine_flags.ts";
-import { findOnPath } from "../../cluster/host/find_program.ts";
+import { findOnPath } from "../../cluster/system/find_program.ts";
 import { type Ran, root, run } from "../e2e/harness.ts";
 
 type Variables = Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 import { askBy } from "../../addons/logging/testing.ts";
-import { findOnPath } from "../../cluster/host/find_program.ts";
+import { findOnPath } from "../../cluster/system/find_program.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { freePorts } from "../../store/etcd/test_etcd.ts";
 import { run, succeeded } from "../e2e/harness.ts";

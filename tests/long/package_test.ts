@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { EnvtestDriver } from "../../cluster/envtest/testing.ts";
+import { EnvtestDriver } from "../../cluster/compat/envtest/testing.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { serveDashboard } from "./browser.ts";

@@ -1,6 +1,6 @@
 /** Tries to break the promises of the manual that no other test covers. tests/promises/index.ts lists them all. */
 import assert from "node:assert/strict";
-import { exists } from "../../cluster/host/files.ts";
+import { exists } from "../../cluster/system/files.ts";
 import { assertIntact, inputs, populate } from "../commands/fixture.ts";
 import { TestHome } from "../e2e/harness.ts";
 

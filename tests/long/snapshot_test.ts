@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ConfigMap } from "../../api/gen/types.ts";
 import { configMaps } from "../../api/resources.ts";
 import { createInformer, createRestClient, createTransport } from "../../client/mod.ts";
-import { tryRead } from "../../cluster/host/files.ts";
+import { tryRead } from "../../cluster/system/files.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { TestHome } from "../e2e/harness.ts";
 import { releasedCli } from "./released.ts";

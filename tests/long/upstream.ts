@@ -1,7 +1,7 @@
 import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
-import { createAuthority, createSigningKey } from "../../cluster/pki/authority.ts";
+import { createAuthority, createSigningKey } from "../../cluster/host/authority/mod.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { freePorts, startEtcd } from "../../store/etcd/test_etcd.ts";

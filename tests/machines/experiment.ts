@@ -1,6 +1,6 @@
 /** `chaos run machine-loss`, and what it leaves when it is ended early. */
 import assert from "node:assert/strict";
-import { entriesOf, exists } from "../../cluster/host/files.ts";
+import { entriesOf, exists } from "../../cluster/system/files.ts";
 import type { Report } from "../../experiments/analysis.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { processesUnder, TestHome } from "../e2e/harness.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Lease } from "../../api/gen/types.ts";
 import { leases } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
-import { readRoster } from "../../cluster/machines/roster_object.ts";
+import { readRoster } from "../../cluster/operations/machines/roster_object.ts";
 import { type Machine, shell } from "../../experiments/machines.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { succeeded } from "../e2e/harness.ts";

@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import type { ConfigMap, Pod } from "../../api/gen/types.ts";
 import { configMaps, nodes, pods, secrets } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
-import { readRoster } from "../../cluster/machines/roster_object.ts";
+import { readRoster } from "../../cluster/operations/machines/roster_object.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";

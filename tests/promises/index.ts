@@ -13,38 +13,38 @@ export const promises: Readonly<Record<string, string>> = {
   `,
   "safety.md": `
     checks its flags and files before its first effect => tests/long/commands_test.ts => bad values of flags and arguments change nothing
-    it removes the cluster that this call created, and never another => cluster/lifecycle/bring_up_test.ts => leaves the cluster of that name alone
+    it removes the cluster that this call created, and never another => cluster/operations/lifecycle/bring_up_test.ts => leaves the cluster of that name alone
     images; scheduled backups; => tests/long/promises_test.ts => keeps images and scheduled backups
-    a directory that is not a cluster's => cluster/lifecycle/bring_up_test.ts => do not touch a directory that is not a cluster's
-    the context of another home's cluster of the same name => cluster/lifecycle/bring_up_test.ts => keeps the context of another home's cluster
+    a directory that is not a cluster's => cluster/operations/lifecycle/bring_up_test.ts => do not touch a directory that is not a cluster's
+    the context of another home's cluster of the same name => cluster/operations/lifecycle/bring_up_test.ts => keeps the context of another home's cluster
     volumes of claims, static pod manifests => tests/long/promises_test.ts => node remove keeps volumes
     your objects, and the CRDs that it installed => tests/long/promises_test.ts => addons disable leaves the user's object
     the store's former content, once the new one is complete => tests/commands/interruptions.ts => snapshot restore --replace
     if that fails, only what it has restored => tests/long/backup_test.ts => a restore whose cluster does not start goes back
     a cluster that the backup was not taken of, without --replace => tests/long/backup_test.ts => is replaced only with --replace
-    any other file of that name => cluster/backup/save_test.ts => refuses another file
-    other files in their directory => cluster/backup/schedule_test.ts => removes only this cluster's oldest
+    any other file of that name => cluster/operations/backup/save_test.ts => refuses another file
+    other files in their directory => cluster/operations/backup/schedule_test.ts => removes only this cluster's oldest
     any other unit => tests/long/promises_test.ts => service uninstall leaves a unit
     every cluster that kind create cluster did not make => tests/long/kind_test.ts => and no other
-    every other cluster, whatever its name => cluster/federation/names_test.ts => a cluster is a federation's only if
+    every other cluster, whatever its name => cluster/directory/federation_names_test.ts => a cluster is a federation's only if
     nothing on disk => tests/long/recovery_test.ts => all are replaced in turn
     the names given, if all exist => tests/long/promises_test.ts => image rm removes nothing unless
     layers of running containers => containers/images/store_test.ts => none that is young, held or in use
-    a file of that name, once the new one is complete => cluster/user_file_test.ts => keeps the former content
+    a file of that name, once the new one is complete => cluster/system/user_file_test.ts => keeps the former content
     it refuses a name that is taken => tests/long/promises_test.ts => snapshot save touches no file beside its own
-    that Sauropod did not write => cluster/kubeconfig/kubeconfig_file_test.ts => neither replaced nor removed
+    that Sauropod did not write => cluster/host/kubeconfig/kubeconfig_file_test.ts => neither replaced nor removed
     replaces only its own scripts => tests/e2e/envtest_test.ts => real binaries is left alone
     No image loses its last name to a restore => tests/long/backup_test.ts => keeps an image whose name it takes
     No removal descends into a mounted file system => platform/deno/disk_test.ts => does not descend into a mounted volume
     mean the cluster default => cli/chosen_cluster_test.ts => do not guess the cluster
     one of them finishes it => tests/long/commands_test.ts => is finished by repeating it or by start
     go ahead after 10 s => tests/long/promises_test.ts => down goes ahead beside a command that hangs
-    the next command removes it after 3 s => cluster/kubeconfig/lock_test.ts => withKubeconfigLock
-    a command reserves its addresses for the whole machine => cluster/network/slices_test.ts => a cluster of another home is about to use
+    the next command removes it after 3 s => cluster/host/kubeconfig/lock_test.ts => withKubeconfigLock
+    a command reserves its addresses for the whole machine => cluster/host/network/slices_test.ts => a cluster of another home is about to use
     Every wait of the CLI has a deadline => tests/long/supervision_test.ts => cannot hang the CLI
-    a busy or suspended machine restarts nothing => cluster/supervisor/watchdog_test.ts => a busy machine gives it longer
-    waits for a disk | 4 s | never => cluster/supervisor/watchdog_test.ts => never kills it
-    says paused | never => cluster/supervisor/watchdog_test.ts => unless it is paused on purpose
+    a busy or suspended machine restarts nothing => cluster/host/supervisor/watchdog_test.ts => a busy machine gives it longer
+    waits for a disk | 4 s | never => cluster/host/supervisor/watchdog_test.ts => never kills it
+    says paused | never => cluster/host/supervisor/watchdog_test.ts => unless it is paused on purpose
     it gets Kubernetes's own 50 s instead => tests/busy/busy_machine.ts => makes no node NotReady
     another encoding is refused with its line => base/text_file_test.ts => refuses what is no certain text
     characters in whatever the CLI prints => cli/output_test.ts => escapes control characters
@@ -62,28 +62,28 @@ export const promises: Readonly<Record<string, string>> = {
   "backup-and-upgrade.md": `
     has mode 0600 => tests/long/promises_test.ts => other users can read neither
     is kept as NAME:replaced-ID => tests/long/backup_test.ts => keeps an image whose name it takes
-    such a cluster is refused => cluster/backup/save_test.ts => an external etcd
+    such a cluster is refused => cluster/operations/backup/save_test.ts => an external etcd
     as of one moment => tests/long/backup_test.ts => copies a busy volume as of one moment
     also if the command is killed => tests/long/backup_test.ts => leaves no pod paused
-    also through mmap => cluster/backup/archive_test.ts => as one through mmap
+    also through mmap => cluster/operations/backup/archive_test.ts => as one through mmap
     the third such copy fails => tests/long/promises_test.ts => a save fails while a file keeps changing
-    are holes again after a restore => cluster/backup/archive_test.ts => gives back a volume's odd files
-    a symbolic link is an error => cluster/backup/archive_test.ts => a symbolic link outside the volumes
-    checks the whole file first => cluster/backup/archive_test.ts => cut, changed or extended anywhere
+    are holes again after a restore => cluster/operations/backup/archive_test.ts => gives back a volume's odd files
+    a symbolic link is an error => cluster/operations/backup/archive_test.ts => a symbolic link outside the volumes
+    checks the whole file first => cluster/operations/backup/archive_test.ts => cut, changed or extended anywhere
     it exits with 3 and the cluster stays => tests/long/promises_test.ts => exits with 3, and keeps the cluster
     it goes back to the former one => tests/long/backup_test.ts => goes back
     is refused while another cluster has them => tests/long/backup_test.ts => addresses that are in use are refused
-    does without a virtual IP => cluster/backup/adapt_test.ts => keeps the virtual IP unless
-    removes none of the backups already there => cluster/backup/adapt_test.ts => keeps the backup schedule in force
+    does without a virtual IP => cluster/operations/backup/adapt_test.ts => keeps the virtual IP unless
+    removes none of the backups already there => cluster/operations/backup/adapt_test.ts => keeps the backup schedule in force
     There is no schedule until you set one => tests/long/promises_test.ts => no backup schedule until one is set
-    A file that you rename stays => cluster/backup/schedule_test.ts => removes only this cluster's oldest
+    A file that you rename stays => cluster/operations/backup/schedule_test.ts => removes only this cluster's oldest
     down keeps the directory => tests/long/promises_test.ts => keeps images and scheduled backups
     Every earlier watch gets 410 => tests/long/snapshot_test.ts => old revisions answer 410
     also one that an earlier restore of the same file served => tests/long/snapshot_test.ts => a second restore reuses no revision
     never in the saved one's => tests/long/snapshot_test.ts => gets empty volumes of its own
-    So does a PersistentVolume of your own => cluster/backup/objects_test.ts => leads into the saved cluster's volumes
+    So does a PersistentVolume of your own => cluster/operations/backup/objects_test.ts => leads into the saved cluster's volumes
     Every version opens what any released version stored => tests/long/recovery_test.ts => a cluster of 45ffbc4
-    the leader of each kind last => cluster/reshape/upgrade_test.ts => leaders last
+    the leader of each kind last => cluster/operations/reshape/upgrade_test.ts => leaders last
     Pods keep running => tests/long/ordinary_user_test.ts => an upgrade leaves containers running
     no write fails for HTTP/2 clients => tests/long/long_life_test.ts => upgrade from
     would refuse stay usable => tests/long/bad_objects_test.ts => harm only themselves
@@ -94,14 +94,14 @@ export const promises: Readonly<Record<string, string>> = {
     join compares version numbers => tests/machines/soak.ts => another version
     clocks within a minute => tests/machines/soak.ts => a clock that is off
     at most 24 => tests/long/machines_test.ts => at most 24h
-    and only then shows the token => cluster/machines/machines_test.ts => shows nobody the token
+    and only then shows the token => cluster/operations/machines/machines_test.ts => shows nobody the token
     Their keys never leave the machine => tests/integration/machines_test.ts => renews them for the same keys
     everybody else stays outside => tests/long/pod_network_test.ts => from other machines too
     which only that token can read and which is deleted with it => tests/machines/soak.ts => the keys go with their token
     members come and go with machines => tests/long/machines_test.ts => come and go with its machines
-    The second machine does not vote => cluster/machines/membership_plan_test.ts => lets the second machine only learn
+    The second machine does not vote => cluster/operations/machines/membership_plan_test.ts => lets the second machine only learn
     A join that fails takes itself back => tests/machines/soak.ts => refusals and killed joins change nothing
-    is dropped by the cluster after twice its --wait => cluster/machines/membership_plan_test.ts => drops it at its deadline
+    is dropped by the cluster after twice its --wait => cluster/operations/machines/membership_plan_test.ts => drops it at its deadline
     up refuses an address outside the subnet => tests/machines/soak.ts => it is refused where unusable
     join refuses it as the server => tests/machines/soak.ts => is the cluster's virtual IP
     refuses what would cost the quorum => tests/long/machines_test.ts => the store would have no quorum
@@ -111,9 +111,9 @@ export const promises: Readonly<Record<string, string>> = {
     renew their own certificates => tests/machines/soak.ts => renew their certificates in turn
     It refuses while another machine answers => tests/machines/soak.ts => still runs, and may have newer data
     ends its components and containers, and keeps its data => tests/long/machines_test.ts => no longer belongs to cluster
-    which hold no keys => cluster/machines/machines_test.ts => only the fields that are listed as settings
+    which hold no keys => cluster/operations/machines/machines_test.ts => only the fields that are listed as settings
     cannot pose as a control plane => apiserver/tests/auth_test.ts => may not pass its Node off
-    take over another machine's pod range or volumes => cluster/machines/node_origins_test.ts => claims another machine's range
+    take over another machine's pod range or volumes => cluster/operations/machines/node_origins_test.ts => claims another machine's range
   `,
   "security.md": `
     no symbolic link in either leads => tests/e2e/isolation_steps.ts => no mount leads out
@@ -130,7 +130,7 @@ export const promises: Readonly<Record<string, string>> = {
     read keys or other Secrets => tests/machines/soak.ts => a worker's token
     change another Node => apiserver/tests/auth_test.ts => a kubelet reads its own Node
     take another machine's pod range => apiserver/tests/auth_test.ts => or a pod range
-    stop the routes between other machines => cluster/machines/machines_test.ts => would harm the other machines
+    stop the routes between other machines => cluster/operations/machines/machines_test.ts => would harm the other machines
     health and version alone answer strangers => apiserver/tests/token_test.ts => anonymous requests come to the configured paths alone
     encrypted values as they are => apiserver/tests/encryption_test.ts => without a word of plain text
     approved unasked where RBAC grants => tests/integration/certificates_test.ts => approved unasked where RBAC says so, others wait

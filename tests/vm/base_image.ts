@@ -1,7 +1,7 @@
 /** A Debian installation like a user's: systemd, cgroup v2, the stock kernel, sshd and one ordinary user. No Sauropod. */
 import { utf8 } from "../../base/bytes.ts";
 import { crc32c } from "../../base/crc32c.ts";
-import { withLock } from "../../cluster/home.ts";
+import { withLock } from "../../cluster/system/locks.ts";
 import { exists, run } from "./commands.ts";
 
 export const user = { name: "ada", uid: 1000 } as const;

@@ -1,7 +1,7 @@
 /** `deno task test:vm`: Sauropod on a stock Debian under qemu. docs/requirements.md says what it covers. */
 import { parseArgs } from "node:util";
 import { errorMessage } from "../../base/errors.ts";
-import { findOnPath } from "../../cluster/host/find_program.ts";
+import { findOnPath } from "../../cluster/system/find_program.ts";
 import { baseImage, user } from "./base_image.ts";
 import { step } from "./commands.ts";
 import { chooseAccelerator, Guest, qemu } from "./guest.ts";

@@ -1,5 +1,5 @@
 /** The guest's /opt: this working tree as it is now, Deno with its cache, kubectl and an image. The guest downloads nothing. */
-import { findOnPath } from "../../cluster/host/find_program.ts";
+import { findOnPath } from "../../cluster/system/find_program.ts";
 import { makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { user } from "./base_image.ts";
 import { exists, run } from "./commands.ts";
@@ -31,8 +31,8 @@ cd /opt/sauropod
 export SAUROPOD_HOME=/opt/scratch/home
 unset DENO_DIR
 /opt/bin/deno eval '
-  import { fetchDependencies } from "./cluster/lifecycle/dependencies.ts";
-  import { ownProgram } from "./cluster/program.ts";
+  import { fetchDependencies } from "./cluster/operations/control/mod.ts";
+  import { ownProgram } from "./cluster/directory/mod.ts";
   await fetchDependencies(ownProgram);'
 /opt/bin/deno cache --quiet --no-check cluster/main.ts tests/isolation/main.ts ${kernelTests.join(" ")} \\
   $(find cli cluster/entry -name '*.ts' ! -name '*_test.ts')

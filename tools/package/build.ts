@@ -2,14 +2,14 @@
  * Makes `dist/`, which is all that the npm package holds: this program as JavaScript, line by line as it is written here,
  * with declarations for those who import it. npm runs it (`prepare`) before it packs a checkout or installs a repository.
  */
-import { addOnList } from "../../cluster/addon_list.ts";
+import { addOnList } from "../../cluster/host/addons/addon_list.ts";
 import { manualPage } from "../../cli/man.ts";
 import { manualWords } from "../../cli/man_words.ts";
 import { verbs } from "../../cli/verbs/mod.ts";
-import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/dashboard_page.ts";
-import { bundle, envtestEntries } from "../../cluster/bundle.ts";
+import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/host/addons/dashboard_page.ts";
+import { bundle, envtestEntries } from "../../cluster/directory/bundle.ts";
 import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
-import { buildFile, ownProgram } from "../../cluster/program.ts";
+import { buildFile, ownProgram } from "../../cluster/directory/program.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
 import { compiled, filesOf, rewritten } from "./compile.ts";

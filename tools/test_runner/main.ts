@@ -1,8 +1,8 @@
 /** Runs test files in several processes at once: `main.ts [--except PATH]... [PATH]...`. plan.ts says which beside which. */
 import { parseArgs } from "node:util";
-import { buildPage } from "../../cluster/dashboard_page.ts";
-import { fetchDependencies } from "../../cluster/lifecycle/dependencies.ts";
-import { ownProgram } from "../../cluster/program.ts";
+import { buildPage } from "../../cluster/host/addons/dashboard_page.ts";
+import { fetchDependencies } from "../../cluster/operations/control/dependencies.ts";
+import { ownProgram } from "../../cluster/directory/program.ts";
 import { unshareArgs } from "../../containers/testing/own_network.ts";
 import { findKubectl, run } from "../../tests/e2e/harness.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";

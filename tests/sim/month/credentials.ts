@@ -4,8 +4,8 @@ import { createPrivateKey, createPublicKey, sign, verify, X509Certificate } from
 import type { Pod } from "../../../api/gen/types.ts";
 import { ServiceAccountTokens } from "../../../apiserver/authn/service_account_tokens.ts";
 import type { RestClient } from "../../../client/mod.ts";
-import { createAuthority, createSigningKey } from "../../../cluster/pki/authority.ts";
-import { renewCertificates } from "../../../cluster/pki/renewal.ts";
+import { createAuthority, createSigningKey } from "../../../cluster/host/authority/mod.ts";
+import { renewCertificates } from "../../../cluster/host/pki/renewal.ts";
 import { CredentialClock } from "../../../kubelet/volumes/credential_clock.ts";
 import { createTokens } from "../../../kubelet/volumes/tokens.ts";
 import type { Platform } from "../../../platform/mod.ts";

@@ -1,0 +1,110 @@
+import { type Alias, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
+import { unpastedYaml } from "../../../base/values/mod.ts";
+
+/** YAML whose every value knows its line and its path, for errors that lead there. JSON is YAML too. */
+export type Tree = Scalar | Mapping | Listing;
+
+interface SourcePosition {
+  readonly line: number;
+  /** `nodes[0].labels`; "" is the whole document. */
+  readonly path: string;
+}
+
+/** As it is written: who asks for it knows its type, and `080` is a port. */
+export interface Scalar extends SourcePosition {
+  readonly kind: "scalar";
+  readonly text: string;
+}
+export interface Mapping extends SourcePosition {
+  readonly kind: "mapping";
+  readonly entries: ReadonlyMap<string, Tree>;
+}
+export interface Listing extends SourcePosition {
+  readonly kind: "listing";
+  readonly items: readonly Tree[];
+}
+
+export class DocumentError extends Error {
+  override readonly name = "DocumentError";
+  constructor(line: number, reason: string, options?: ErrorOptions) {
+    super(`line ${line}: ${reason}`, options);
+  }
+}
+
+/** Aliases can make much of little. */
+const nodesMax = 100_000;
+const depthMax = 64;
+
+const start = { line: 0, path: "" };
+
+/**
+ * Every document of the text that says anything.
+ * @param at where the text itself stands, when it is a value of another document
+ * @throws {DocumentError}
+ */
+export function readDocuments(text: string, at: { readonly line: number; readonly path: string } = start): Tree[] {
+  const lines = new LineCounter();
+  const documents = parseAllDocuments(unpastedYaml(text), { lineCounter: lines, prettyErrors: false });
+  const trees: Tree[] = [];
+  for (const document of "empty" in documents ? [] : documents) {
+    const fault = document.errors[0];
+    if (fault !== undefined) throw new DocumentError(at.line + lines.linePos(fault.pos[0]).line, fault.message);
+    if (document.contents === null || (isScalar(document.contents) && document.contents.value === null)) continue;
+    const lineAt = (offset: number) => at.line + lines.linePos(offset).line;
+    const reader = new TreeReader(lineAt, (alias) => alias.resolve(document) ?? null);
+    trees.push(reader.read(document.contents, at.path, at.line + 1, 0));
+  }
+  return trees;
+}
+
+class TreeReader {
+  readonly #lineAt: (offset: number) => number;
+  readonly #resolve: (alias: Alias) => Node | null;
+  #count = 0;
+
+  constructor(lineAt: (offset: number) => number, resolve: (alias: Alias) => Node | null) {
+    this.#lineAt = lineAt;
+    this.#resolve = resolve;
+  }
+
+  read(node: unknown, path: string, parentLine: number, depth: number): Tree {
+    const line = this.#lineOf(node) ?? parentLine;
+    if (++this.#count > nodesMax || depth > depthMax) {
+      throw new DocumentError(line, "the document is too large or too deeply nested");
+    }
+    if (isAlias(node)) return this.read(this.#resolve(node), path, line, depth + 1);
+    if (isSeq(node)) {
+      const items = node.items.map((item, i) => this.read(item, `${path}[${i}]`, line, depth + 1));
+      return { kind: "listing", line, path, items };
+    }
+    if (isMap(node)) {
+      const entries = new Map<string, Tree>();
+      for (const { key, value } of node.items) {
+        const name = textOf(key).trim();
+        const at = this.#lineOf(key) ?? line;
+        const tree = this.read(value, path === "" ? name : `${path}.${name}`, at, depth + 1);
+        // Keys of this mapping win over merged ones, wherever they stand.
+        if (name !== "<<") entries.set(name, tree.kind === "scalar" ? tree : { ...tree, line: at });
+        else for (const [merged, inner] of entriesOf(tree)) if (!entries.has(merged)) entries.set(merged, inner);
+      }
+      return { kind: "mapping", line, path, entries };
+    }
+    return { kind: "scalar", line, path, text: textOf(node) };
+  }
+
+  #lineOf(node: unknown): number | null {
+    const start = isScalar(node) || isMap(node) || isSeq(node) || isAlias(node) ? node.range?.[0] : undefined;
+    return start === undefined ? null : this.#lineAt(start);
+  }
+}
+
+function entriesOf(tree: Tree): (readonly [string, Tree])[] {
+  if (tree.kind === "mapping") return [...tree.entries];
+  return tree.kind === "listing" ? tree.items.flatMap(entriesOf) : [];
+}
+
+/** Plain words as they were typed, quoted ones as they are meant; nothing is "". */
+function textOf(node: unknown): string {
+  if (!isScalar(node) || node.value === null) return "";
+  return node.type === "PLAIN" && node.source !== undefined ? node.source : String(node.value);
+}

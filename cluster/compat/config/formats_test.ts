@@ -1,0 +1,194 @@
+import { deepStrictEqual as equal, match, ok, throws } from "node:assert/strict";
+import { utf8 } from "../../../base/bytes.ts";
+import { configurable } from "../../../cli/up_flags.ts";
+import { readConfiguration } from "./read.ts";
+
+const read = (text: string) => readConfiguration(utf8(text), "their.yaml", configurable);
+const valuesOf = (text: string) => Object.fromEntries([...read(text).values].map(([name, { value }]) => [name, value]));
+const role = "node-role.kubernetes.io/control-plane";
+const tainted = [{ key: role, effect: "NoSchedule" }];
+
+const kind = (rest: string) => `kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${rest}`;
+
+Deno.test("kind: nodes keep roles, labels and taints, and each its mapped ports", () => {
+  const { nodes, ports, notes, values } = read(kind(`name: shop
+nodes:
+- role: control-plane
+  image: kindest/node:v1.34.0
+  kubeadmConfigPatches:
+  - |
+    kind: InitConfiguration
+    nodeRegistration:
+      kubeletExtraArgs:
+        node-labels: "ingress-ready=true"
+  extraPortMappings:
+  - {containerPort: 80, hostPort: 8080, protocol: TCP}
+- role: worker
+  image: kindest/node:v1.34.0
+  labels: {tier: back}
+  extraPortMappings: [{containerPort: 30001, hostPort: 3001, listenAddress: "0.0.0.0"}]
+networking:
+  apiServerPort: 6443
+  apiServerAddress: 192.0.2.7
+  podSubnet: 10.244.0.0/16
+`));
+  equal(nodes, [
+    { isHollow: false, labels: { [role]: "", "ingress-ready": "true" }, taints: tainted },
+    { isHollow: false, labels: { tier: "back" }, taints: [] },
+  ]);
+  equal(ports, [
+    { listenAddress: "127.0.0.1", node: "worker-1", hostPort: 8080, nodePort: 80 },
+    { listenAddress: "0.0.0.0", node: "worker-2", hostPort: 3001, nodePort: 30001 },
+  ]);
+  equal([values.get("port")?.value, values.get("listen")?.value], [6443, "192.0.2.7"]);
+  equal(notes.length, 2, notes.join("\n")); // images once, the subnet
+  match(notes.join("\n"), /podSubnet: clusters choose their addresses/);
+});
+
+Deno.test("kind: without nodes there is one, which takes pods; cluster-wide patches reach the nodes they are for", () => {
+  const { nodes } = read(kind(""));
+  equal(nodes, [{ isHollow: false, labels: { [role]: "" }, taints: [] }]);
+  equal(valuesOf(kind("name: a")), { name: "a", controlPlanes: 1 });
+  const patched = read(kind(`nodes: [{role: control-plane}, {role: worker}]
+kubeadmConfigPatches:
+- |
+  kind: JoinConfiguration
+  nodeRegistration:
+    taints: [{key: gpu, value: "yes", effect: NoSchedule}]
+- |
+  kind: ClusterConfiguration
+  apiServer:
+    extraArgs:
+    - {name: enable-admission-plugins, value: "DenyServiceExternalIPs"}
+`));
+  equal(patched.nodes.map(({ taints }) => taints), [tainted, [{ key: "gpu", value: "yes", effect: "NoSchedule" }]]);
+  equal(patched.values.get("enableAdmissionPlugins")?.value, ["DenyServiceExternalIPs"]);
+});
+
+Deno.test("kind: an audit policy is found behind the mounts that lead to it", () => {
+  const text = kind(`nodes:
+- role: control-plane
+  kubeadmConfigPatches:
+  - |
+    kind: ClusterConfiguration
+    apiServer:
+      extraArgs:
+        audit-policy-file: /etc/kubernetes/policies/audit.yaml
+        audit-log-path: /var/log/audit.log
+      extraVolumes:
+      - {name: policies, hostPath: /etc/kubernetes/policies, mountPath: /etc/kubernetes/policies}
+  extraMounts:
+  - {hostPath: ./audit.yaml, containerPath: /etc/kubernetes/policies/audit.yaml, readOnly: true}
+`);
+  equal(valuesOf(text), { controlPlanes: 1, auditPolicy: "./audit.yaml" });
+});
+
+Deno.test("kind: what would make another cluster is refused, by its line", () => {
+  const cases: [string, RegExp][] = [
+    ["networking: {ipFamily: dual}", /line 3: networking\.ipFamily: clusters speak IPv4 alone/],
+    ["nodes: [{role: control-plane}, {role: control-plane}]", /2 control planes: an odd number/],
+    [
+      "nodes:\n- extraMounts:\n  - {hostPath: ./data, containerPath: /data}",
+      /line 5: .*name \.\/data in their hostPath/,
+    ],
+    ["nodes: [{extraPortMappings: [{containerPort: 53, hostPort: 53, protocol: UDP}]}]", /only TCP/],
+    ["nodes: [{rolle: worker}]", /did you mean role\?/],
+    ["nodes: [{role: master}]", /"master" is neither/],
+    [
+      "kubeadmConfigPatches:\n- |\n  kind: ClusterConfiguration\n  apiServer:\n    extraArgs: {min-request-timeout: 24h}",
+      /line 7: .*kube-apiserver's flag min-request-timeout has no counterpart/,
+    ],
+  ];
+  for (const [text, says] of cases) throws(() => read(kind(text)), says, text);
+});
+
+const k3d = (rest: string) => `apiVersion: k3d.io/v1alpha5\nkind: Simple\n${rest}`;
+
+Deno.test("k3d: servers and agents become nodes, node filters choose among them", () => {
+  const { nodes, ports, manifests, values } = read(k3d(`metadata: {name: lab}
+servers: 1
+agents: 2
+kubeAPI: {host: 127.0.0.1, hostPort: "6550"}
+ports:
+- {port: 8080:80, nodeFilters: [loadbalancer]}
+- {port: "0.0.0.0:3000:30000", nodeFilters: ["agent:1"]}
+- port: 8443:443@server:0
+manifests: [{name: ns.yaml, manifest: "{apiVersion: v1, kind: Namespace, metadata: {name: shop}}"}]
+registries: {create: {name: reg, hostPort: "5001"}}
+options:
+  k3d: {wait: true, timeout: 90s}
+  k3s:
+    extraArgs:
+    - {arg: --disable=traefik, nodeFilters: ["server:*"]}
+    - {arg: "--node-taint=gpu=true:NoSchedule", nodeFilters: ["agent:0"]}
+    nodeLabels: [{label: tier=back, nodeFilters: ["agent:0,1"]}]
+`));
+  equal(nodes, [
+    { isHollow: false, labels: { [role]: "true" }, taints: [] },
+    { isHollow: false, labels: { tier: "back" }, taints: [{ key: "gpu", value: "true", effect: "NoSchedule" }] },
+    { isHollow: false, labels: { tier: "back" }, taints: [] },
+  ]);
+  equal(ports, [
+    { listenAddress: "127.0.0.1", hostPort: 8080, nodePort: 80 },
+    { listenAddress: "0.0.0.0", hostPort: 3000, nodePort: 30000, node: "worker-3" },
+    { listenAddress: "127.0.0.1", hostPort: 8443, nodePort: 443, node: "worker-1" },
+  ]);
+  equal(manifests.length, 1);
+  equal(["name", "port", "registry", "wait"].map((name) => values.get(name)?.value), ["lab", 6550, 5001, 90_000]);
+});
+
+Deno.test("k3d: what has no meaning is noted, what would make another cluster is refused", () => {
+  const { notes } = read(
+    k3d("image: rancher/k3s:v1.33.1-k3s1\nregistries: {use: [k3d-reg:5000]}\nsubnet: 172.28.0.0/16"),
+  );
+  equal(notes.length, 3, notes.join("\n"));
+  const cases: [string, RegExp][] = [
+    ["options: {kubeconfig: {updateDefaultKubeconfig: false}}", /set KUBECONFIG to a file/],
+    ["volumes: [{volume: /srv:/data}]", /name \/srv in their hostPath volumes/],
+    ["options: {k3s: {extraArgs: [{arg: --datastore-endpoint=x}]}}", /datastore-endpoint has no counterpart/],
+    ["servers: 2", /odd number/],
+  ];
+  for (const [text, says] of cases) throws(() => read(k3d(text)), says, text);
+});
+
+Deno.test("kwokctl: nodes are simulated; a file may have kwok's own configuration too", () => {
+  const kwok = (kind: string, rest: string) => `apiVersion: config.kwok.x-k8s.io/v1alpha1\nkind: ${kind}\n${rest}\n`;
+  const text = kwok("KwokctlConfiguration", "options: {kubeApiserverPort: 7000, kubeVersion: v1.33.0}") + "---\n" +
+    kwok("KwokConfiguration", "options: {manageAllNodes: true}");
+  const { nodes, notes } = read(text);
+  equal(nodes, [{ isHollow: true, labels: {}, taints: [] }]);
+  equal(valuesOf(text), { port: 7000, controlPlanes: 1 });
+  ok(
+    notes.some((note) => note.includes("options.kubeVersion")) && notes.some((note) => note.includes("manageAllNodes")),
+  );
+  throws(() => read(kwok("KwokctlConfiguration", "options: {disableKubeScheduler: true}")), /has a scheduler/);
+  throws(() => read(`${text}---\napiVersion: kwok.x-k8s.io/v1alpha1\nkind: Stage`), /a Stage changes how/);
+});
+
+Deno.test("a restriction that cannot be enforced is refused, and the same setting that restricts nothing is not", () => {
+  const mount = (readOnly: boolean) =>
+    kind(`nodes: [{extraMounts: [{hostPath: /srv, containerPath: /srv, readOnly: ${readOnly}}]}]`);
+  const worker = (patch: string) => kind(`nodes: [{}, {role: worker, kubeadmConfigPatches: ["${patch}"]}]`);
+  const kubelet = (field: string) => worker(`{kind: KubeletConfiguration, ${field}}`);
+  const flag = (arg: string) => worker(`{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: {${arg}}}}`);
+  const k3s = (arg: string) => k3d(`options: {k3s: {extraArgs: [{arg: "${arg}"}]}}`);
+  const pairs = [
+    [mount(true), mount(false)],
+    [k3d("volumes: [{volume: '/srv:/srv:ro'}]"), k3d("volumes: [{volume: '/srv:/srv:rw'}]")],
+    [k3d("volumes: [{volume: '/srv:/srv:z,ro@server:0'}]"), k3d("volumes: [{volume: /srv}]")],
+    [kubelet("seccompDefault: true"), kubelet("seccompDefault: false")],
+    [kubelet("podPidsLimit: 100"), kubelet("podPidsLimit: -1")],
+    [kubelet("enableDebuggingHandlers: false"), kubelet("enableDebuggingHandlers: true")],
+    [flag("register-with-taints: 'a=b:NoSchedule'"), flag("register-with-taints: ''")],
+    [flag("register-schedulable: 'false'"), flag("register-schedulable: 'true'")],
+    [flag("max-pods: '10'"), flag("max-pods: '250'")],
+    [k3s("--kubelet-arg=pod-max-pids=10"), k3s("--kubelet-arg=v=2")],
+    [kind("runtimeConfig: {batch/v1: false}"), kind("runtimeConfig: {api/alpha: false, batch/v2alpha1: false}")],
+    [k3d("options: {runtime: {agentsMemory: 1g}}"), k3d("options: {runtime: {agentsMemory: ''}}")],
+  ] as const;
+  for (const [restricting, harmless] of pairs) {
+    throws(() => read(restricting), /cannot be (enforced here|readOnly)/, restricting);
+    ok(read(harmless).nodes.length > 0);
+  }
+  match(read(kubelet("cgroupDriver: systemd")).notes.join(), /a KubeletConfiguration is not read/);
+});

@@ -1,0 +1,84 @@
+import { labelValue, qualifiedName } from "../../../api/names.ts";
+import { plain, portNumber, ValueError } from "../../../base/values/mod.ts";
+import type { PortMapping, Taint } from "../../model/mod.ts";
+import type { Tree } from "./document.ts";
+import type { Draft } from "./draft.ts";
+
+/** These fields of nodes and their ports are common to all formats. */
+
+const effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
+
+/** The label, and the taint, that mark a control plane's node. */
+export const controlPlaneRole = "node-role.kubernetes.io/control-plane";
+
+export function labelsOf(draft: Draft, tree: Tree): Record<string, string> {
+  const labels = draft.texts(tree);
+  for (const [name, value] of Object.entries(labels)) {
+    const fault = qualifiedName(name)[0] ?? labelValue(value)[0];
+    if (fault !== undefined) draft.refuse(tree, `${name}=${value} cannot be a label: ${fault}`);
+  }
+  return labels;
+}
+
+/** `a=b,c=d`, as kubelets are told. */
+export function labelsOfText(draft: Draft, tree: Tree): Record<string, string> {
+  const pairs = draft.text(tree).split(",").map((pair) => pair.trim()).filter((pair) => pair !== "");
+  return Object.fromEntries(pairs.map((pair) => {
+    const at = pair.indexOf("=");
+    return at < 0 ? [pair, ""] : [pair.slice(0, at), pair.slice(at + 1)];
+  }));
+}
+
+/** `{ key, value, effect }`, or `key=value:effect`. */
+export function taintOf(draft: Draft, tree: Tree): Taint | null {
+  if (tree.kind === "scalar") return draft.value(tree, taintOfText) ?? null;
+  const [found, texts] = [new Map<string, string>(), ["key", "value", "effect"]];
+  const handlers = texts.map((name) => [name, (each: Tree) => void found.set(name, draft.text(each))] as const);
+  draft.fields(tree, Object.fromEntries(handlers));
+  const { key = "", value = "", effect: wanted = "" } = Object.fromEntries(found);
+  const effect = effects.find((each) => each === wanted);
+  if (key !== "" && effect !== undefined) return { key, effect, ...(value === "" ? {} : { value }) };
+  draft.refuse(tree, `a taint has a key, and an effect: ${effects.join(", ")}`);
+  return null;
+}
+
+function taintOfText(text: string): Taint {
+  const [, key, value, wanted] = /^([^=:]+)(?:=([^:]*))?:(\w+)$/.exec(plain(text)) ?? [];
+  const effect = effects.find((each) => each === wanted);
+  if (key === undefined || effect === undefined) throw new ValueError("Not a taint such as gpu=true:NoSchedule.");
+  return { key, effect, ...(value === undefined || value === "" ? {} : { value }) };
+}
+
+/** Where the API answers beside 127.0.0.1. */
+export function readListen(draft: Draft, tree: Tree): void {
+  const address = draft.text(tree);
+  if (["", loopback, "localhost"].includes(address)) return;
+  if (address !== "0.0.0.0") return draft.say("listen", tree);
+  draft.note(tree, "the API listens on 127.0.0.1 alone: --listen ADDRESS lets others in");
+}
+
+export const loopback = "127.0.0.1";
+
+/**
+ * `hostPort`, `listenAddress`, `protocol`, and the node's port by the format's own name.
+ * @param node that the port is of; absent: any
+ */
+export function portMappingOf(draft: Draft, tree: Tree, nodePortName: string, node?: string): void {
+  let mapping: Partial<PortMapping> = { listenAddress: loopback, ...(node === undefined ? {} : { node }) };
+  const port = (name: "hostPort" | "nodePort") => (each: Tree) => {
+    const value = draft.value(each, portNumber);
+    if (value !== undefined) mapping = { ...mapping, [name]: value };
+  };
+  draft.fields(tree, {
+    hostPort: port("hostPort"),
+    [nodePortName]: port("nodePort"),
+    listenAddress: (each) => mapping = { ...mapping, listenAddress: draft.text(each) },
+    protocol: draft.only(/^tcp$/i, draft.refused("only TCP can be forwarded")),
+    ...(node === undefined ? { node: (each: Tree) => mapping = { ...mapping, node: draft.text(each) } } : {}),
+  });
+  const { hostPort, nodePort, listenAddress = loopback } = mapping;
+  if (hostPort === undefined || nodePort === undefined) {
+    return draft.refuse(tree, `a port mapping has a hostPort and a ${nodePortName}`);
+  }
+  draft.addPort(tree, { ...mapping, hostPort, nodePort, listenAddress });
+}

@@ -1,0 +1,56 @@
+import { numberBetween } from "../../../base/values/mod.ts";
+import { type Flags, maxHollowNodes, maxWorkers, type Taint } from "../../model/mod.ts";
+import type { Tree } from "./document.ts";
+import type { Draft } from "./draft.ts";
+import { labelsOf, portMappingOf, taintOf } from "./node_fields.ts";
+import { type Handler, ignored } from "./reading.ts";
+
+export const ownFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
+
+/** Our own format: every flag of `up` by its name, and the nodes, ports, images and manifests. */
+export function readOwn(draft: Draft, tree: Tree, fields: Flags): void {
+  const flags = Object.keys(fields).map((name): [string, Handler] => [name, (each) => draft.say(name, each)]);
+  draft.fields(tree, {
+    ...Object.fromEntries(flags),
+    apiVersion: ignored,
+    kind: ignored,
+    nodes: (each) => readNodes(draft, each),
+    ports: (each) => draft.items(each).forEach((item) => portMappingOf(draft, item, "nodePort")),
+    images(each) {
+      for (const item of draft.items(each)) {
+        const image = draft.value(
+          item,
+          (text) => isArchive(text) ? { path: draft.pathOf(text) } : { name: text.trim() },
+        );
+        if (image !== undefined) draft.images.push(image);
+      }
+    },
+    manifests(each) {
+      const paths = draft.items(each).map((item) => draft.value(item, (text) => draft.pathOf(text)));
+      draft.manifests.push(...paths.flatMap((path) => path === undefined ? [] : [{ path }]));
+    },
+  });
+  const counted = ["workers", "hollowNodes"].filter((name) => draft.nodes.length > 0 && draft.has(name));
+  for (const name of counted) draft.refuse(tree, `nodes says how many there are: leave out ${name}`);
+}
+
+/** No image's name begins like a path or ends like an archive. */
+function isArchive(text: string): boolean {
+  return /^\s*[.~$/]|\.(tar|tgz|tar\.\w+)\s*$/.test(text);
+}
+
+function readNodes(draft: Draft, tree: Tree): void {
+  for (const item of draft.items(tree)) {
+    let [count, isHollow] = [1, false];
+    let labels: Record<string, string> = {};
+    let taints: Taint[] = [];
+    draft.fields(item, {
+      count: (each) => count = draft.value(each, (text) => numberBetween(text, 1, maxHollowNodes)) ?? 1,
+      hollow: (each) => isHollow = draft.isTrue(each),
+      labels: (each) => labels = labelsOf(draft, each),
+      taints: (each) => taints = draft.items(each).flatMap((taint) => taintOf(draft, taint) ?? []),
+    });
+    for (let i = 0; i < count; i++) draft.nodes.push({ isHollow, labels, taints });
+    if (draft.nodes.length > maxWorkers + maxHollowNodes) return; // The file is refused: further entries only cost memory.
+  }
+}

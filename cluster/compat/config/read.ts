@@ -1,0 +1,101 @@
+import { nearest } from "../../../base/values/mod.ts";
+import { TextFileError, textOfFile } from "../../../base/text_file.ts";
+import { CliError, usageError } from "../../system/mod.ts";
+import { type Configuration, type Flags, maxControlPlanes, maxHollowNodes, maxWorkers } from "../../model/mod.ts";
+import { DocumentError, readDocuments, type Tree } from "./document.ts";
+import { Draft } from "./draft.ts";
+import { k3dFormat, olderK3dFormat, readK3d } from "./k3d_format.ts";
+import { kindFormat, readKind } from "./kind_format.ts";
+import { kwokFormat, readKwok } from "./kwok_format.ts";
+import { ownFormat, readOwn } from "./own_format.ts";
+import type { Reading } from "./reading.ts";
+
+interface Format {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly read: (draft: Draft, documents: readonly [Tree, ...Tree[]], fields: Flags, directory: string) => void;
+  /** Documents of which a file may have several. */
+  readonly isMany?: true;
+}
+
+const formats: readonly Format[] = [
+  {
+    ...ownFormat,
+    read(draft, [tree], fields, directory) {
+      draft.directory = directory;
+      readOwn(draft, tree, fields);
+    },
+  },
+  { ...kindFormat, read: (draft, [tree]) => readKind(draft, tree) },
+  { ...k3dFormat, read: (draft, [tree]) => readK3d(draft, tree) },
+  { ...olderK3dFormat, read: (draft, [tree]) => readK3d(draft, tree) },
+  { ...kwokFormat, read: (draft, documents) => readKwok(draft, documents), isMany: true },
+];
+
+/** Problems that are told at once. */
+const toldMax = 20;
+
+/**
+ * Reads a cluster's configuration, ours, kind's, k3d's or kwok's.
+ * @param fields the flags of `up` @param file its path, which paths of our own format are relative to @throws CliError with every problem and its line
+ */
+export function readConfiguration(bytes: Uint8Array, file: string, fields: Flags): Configuration {
+  const draft = new Draft(fields);
+  try {
+    const [first, ...others] = readDocuments(textOfFile(bytes));
+    if (first === undefined) {
+      draft.problems.push(
+        `it says nothing: begin with apiVersion: ${ownFormat.apiVersion} and kind: ${ownFormat.kind}`,
+      );
+    } else {
+      const format = formatOf(draft, [first, ...others]);
+      if (format?.isMany !== true) { for (const other of others) draft.refuse(other, "one file is one cluster"); }
+      format?.read(draft, [first, ...others], fields, /^(.*)\/[^/]*$/.exec(file)?.[1] ?? "");
+      checkNodeCounts(draft, first);
+    }
+  } catch (error) {
+    if (!(error instanceof TextFileError || error instanceof DocumentError)) throw error;
+    draft.problems.push(error.message);
+  }
+  if (draft.problems.length > 0) throw refusalOf(file, draft, "docs/configuration.md");
+  return draft.finish();
+}
+
+/** Counts that follow from lists of nodes have the limits of their flags. */
+function checkNodeCounts(draft: Draft, tree: Tree): void {
+  const hollow = draft.nodes.filter(({ isHollow }) => isHollow).length;
+  const counts = [
+    ["control planes", Number(draft.finish().values.get("controlPlanes")?.value ?? 0), maxControlPlanes],
+    ["workers", draft.nodes.length - hollow, maxWorkers],
+    ["simulated nodes", hollow, maxHollowNodes],
+  ] as const;
+  for (const [what, count, max] of counts) if (count > max) draft.refuse(tree, `too many ${what}: the limit is ${max}`);
+}
+
+/** @param page that describes the format */
+export function refusalOf(file: string, reading: Reading, page: string): CliError {
+  const problems = [...new Set(reading.problems)];
+  const more = problems.length > toldMax ? [`and ${problems.length - toldMax} more`] : [];
+  const lines = [...problems.slice(0, toldMax), ...more];
+  return usageError(`Cannot use ${file}${lines.length === 1 ? ", " : ":\n   "}${lines.join("\n   ")}`, {
+    hint: `${page} has the fields`,
+  });
+}
+
+function formatOf(draft: Draft, documents: readonly [Tree, ...Tree[]]): Format | undefined {
+  const [first] = documents;
+  const found = formats.find(({ apiVersion, kind, isMany }) =>
+    documents.some((tree, i) =>
+      (i === 0 || isMany) && draft.textOf(tree, "apiVersion") === apiVersion && draft.textOf(tree, "kind") === kind
+    )
+  );
+  if (found !== undefined) return found;
+  const [apiVersion, kind] = [draft.textOf(first, "apiVersion"), draft.textOf(first, "kind")];
+  const known = formats.map((each) => `${each.apiVersion} ${each.kind}`);
+  const near = nearest(`${apiVersion} ${kind}`, known);
+  const given = apiVersion === "" && kind === ""
+    ? "apiVersion and kind are missing"
+    : `"${apiVersion} ${kind}" is not read`;
+  draft.refuse(first, `${given}; ${near === null ? `there are ${known.join(", ")}` : `did you mean ${near}?`}`);
+  return undefined;
+}

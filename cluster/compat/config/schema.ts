@@ -1,0 +1,89 @@
+import { type Flag, type Flags, maxHollowNodes } from "../../model/mod.ts";
+import { textType, valueTypes } from "../../options/mod.ts";
+import { ownFormat } from "./own_format.ts";
+
+type Schema = Readonly<Record<string, unknown>>;
+
+const port: Schema = { type: "integer", minimum: 1, maximum: 65_535 };
+const labels: Schema = { type: "object", additionalProperties: { type: ["string", "boolean", "number"] } };
+
+/** The schemas of the fields that have no flags. */
+const extras: Readonly<Record<string, Schema>> = {
+  nodes: {
+    description: "each node, or several that are alike, in the place of workers and hollowNodes",
+    type: "array",
+    items: object({
+      count: { type: "integer", minimum: 1, maximum: maxHollowNodes, default: 1 },
+      hollow: { description: "simulated", type: "boolean", default: false },
+      labels,
+      taints: {
+        type: "array",
+        items: {
+          anyOf: [
+            { type: "string", examples: ["gpu=true:NoSchedule"] },
+            object({
+              key: { type: "string" },
+              value: { type: "string" },
+              effect: { enum: ["NoSchedule", "PreferNoSchedule", "NoExecute"] },
+            }, ["key", "effect"]),
+          ],
+        },
+      },
+    }),
+  },
+  ports: {
+    description: "ports of this machine that lead to a Service's NodePort, or a pod's hostPort",
+    type: "array",
+    items: object({
+      hostPort: port,
+      nodePort: port,
+      listenAddress: { type: "string", format: "ipv4", default: "127.0.0.1" },
+      node: { description: "which; by default any that answers", type: "string", examples: ["worker-1"] },
+      protocol: { enum: ["TCP"] },
+    }, ["hostPort", "nodePort"]),
+  },
+  images: {
+    description: "archives to load, by their paths, and images to pull, by their names",
+    type: "array",
+    items: { type: "string" },
+  },
+  manifests: {
+    description: "files and directories of objects to apply once every node is Ready",
+    type: "array",
+    items: { type: "string" },
+  },
+};
+
+function object(properties: Readonly<Record<string, Schema>>, required: readonly string[] = []): Schema {
+  return { type: "object", properties, additionalProperties: false, ...(required.length === 0 ? {} : { required }) };
+}
+
+/** JSON Schema (draft 7) of our own format, for editors. */
+export function schemaOf(fields: Flags): Schema {
+  const flags = Object.entries(fields).map(([name, field]) => [name, schemaOfField(field)]);
+  return {
+    $schema: "http://json-schema.org/draft-07/schema#",
+    title: "A Sauropod cluster",
+    ...object({
+      apiVersion: { const: ownFormat.apiVersion },
+      kind: { const: ownFormat.kind },
+      ...Object.fromEntries(flags),
+      ...extras,
+    }, ["apiVersion", "kind"]),
+  };
+}
+
+function schemaOfField({ help, value, choices, parse, max, default: preset }: Flag): Schema {
+  const description = { description: help };
+  if (choices !== undefined) {
+    return { ...description, enum: choices, ...(preset === undefined ? {} : { default: preset }) };
+  }
+  if (value === undefined) return { ...description, type: "boolean", default: false };
+  const { schema, write } = valueTypes.get(parse) ?? textType;
+  return {
+    ...description,
+    ...schema,
+    ...(max === undefined ? {} : { maximum: max }),
+    ...(preset === undefined ? {} : { default: write(preset) }),
+  };
+}

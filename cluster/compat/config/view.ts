@@ -1,0 +1,85 @@
+import { stringify } from "yaml";
+import {
+  byDefault,
+  type ClusterExtras,
+  type Flags,
+  type NodeSettings,
+  noExtras,
+  type Resolved,
+} from "../../model/mod.ts";
+import { textType, valueTypes } from "../../options/mod.ts";
+import { ownFormat } from "./own_format.ts";
+
+/** A value in force, as the configuration writes it. */
+export interface ShownValue {
+  readonly value: unknown;
+  readonly from: string;
+}
+
+/**
+ * Every value in force and where it comes from.
+ * @param facts what a cluster that exists is now, where that may differ from what was asked for
+ */
+export function shownValues(
+  fields: Flags,
+  { values, origins }: Resolved,
+  facts: Readonly<Record<string, unknown>> = {},
+): Record<string, ShownValue> {
+  const shown: Record<string, ShownValue> = {};
+  for (const [name, { parse, value: takes }] of Object.entries(fields)) {
+    const [asked, fact, from = byDefault] = [values[name], facts[name], origins[name]];
+    const value = fact ?? asked;
+    if (value === undefined || (takes === undefined && value === false && from === byDefault)) continue;
+    const wasLeftOpen = asked === undefined || asked === "auto";
+    const changed = fact === undefined || fact === asked ? from : wasLeftOpen ? "chosen by up" : "changed since";
+    shown[name] = { value: (valueTypes.get(parse) ?? textType).write(value), from: changed };
+  }
+  return shown;
+}
+
+/** A configuration of our own format whose comments say where each value comes from. */
+export function viewOf(shown: Readonly<Record<string, ShownValue>>, extras: ClusterExtras = noExtras): string {
+  // The list of nodes says how many there are.
+  const isCounted = (name: string) => extras.nodes.length > 0 && ["workers", "hollowNodes"].includes(name);
+  const lines = Object.entries(shown).filter(([name]) => !isCounted(name)).map(([name, { value, from }]) => {
+    const text = stringify({ [name]: value }, { collectionStyle: "flow", lineWidth: 0 }).trim().replace(
+      /^\{ (.*) \}$/s,
+      "$1",
+    );
+    return [text, from] as const;
+  });
+  const width = Math.max(...lines.map(([text]) => text.length));
+  const beside = extrasOf(extras);
+  return [
+    `apiVersion: ${ownFormat.apiVersion}`,
+    `kind: ${ownFormat.kind}`,
+    ...lines.map(([text, from]) => `${text.padEnd(width)}  # ${from}`),
+    ...(Object.keys(beside).length === 0 ? [] : [stringify(beside, { lineWidth: 0 }).trimEnd()]),
+  ].join("\n");
+}
+
+function extrasOf({ nodes, ports, images, manifests }: ClusterExtras): Record<string, unknown> {
+  const written = {
+    nodes: groupsOf(nodes).map(({ count, isHollow, labels, taints }) => ({
+      ...(count === 1 ? {} : { count }),
+      ...(isHollow ? { hollow: true } : {}),
+      ...(Object.keys(labels).length === 0 ? {} : { labels }),
+      ...(taints.length === 0 ? {} : { taints }),
+    })),
+    ports,
+    images: images.map((image) => "path" in image ? image.path : image.name),
+    manifests: manifests.map((manifest) => "path" in manifest ? manifest.path : manifest.name),
+  };
+  return Object.fromEntries(Object.entries(written).filter(([, list]) => list.length > 0));
+}
+
+/** Neighbours that are alike are one entry. */
+function groupsOf(nodes: readonly NodeSettings[]): (NodeSettings & { readonly count: number })[] {
+  const groups: (NodeSettings & { readonly count: number })[] = [];
+  for (const node of nodes) {
+    const { count = 0, ...last } = groups.at(-1) ?? {};
+    if (JSON.stringify(last) === JSON.stringify(node)) groups.pop();
+    groups.push({ ...node, count: JSON.stringify(last) === JSON.stringify(node) ? count + 1 : 1 });
+  }
+  return groups;
+}

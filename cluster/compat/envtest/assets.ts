@@ -1,0 +1,101 @@
+import { shellWord } from "../../../base/shell.ts";
+import { isCompiled } from "../../../platform/program/mod.ts";
+import { buildFile, copyDirectory, holdEnvtestBundle, linkOrCopy, ownProgram } from "../../directory/mod.ts";
+import { usageError } from "../../system/mod.ts";
+import { engineFlags, type EnvtestMode, modeVariable } from "../../model/mod.ts";
+
+/** The second line of every script written here. A file without it is somebody else's, and is never replaced. */
+const marker = "# Written by sauropod envtest.";
+const programs = ["etcd", "kube-apiserver", "kubectl"] as const;
+
+export interface AssetOptions {
+  readonly mode: EnvtestMode;
+  /** Copy the program into the directory, which then outlives npm's cache and a checkout's bundle. */
+  readonly isSelfContained: boolean;
+  /** A shell expression for the path of kubectl. */
+  readonly kubectl: string;
+}
+
+/** A directory of stand-ins. Unless it is self-contained, it works until this is disposed of. */
+export interface Assets extends Disposable {
+  readonly variables: Readonly<Record<string, string>>;
+  /** Where the stand-ins report ignored flags and failed starts. */
+  readonly logFile: string;
+}
+
+/** Writes `etcd`, `kube-apiserver` and `kubectl` into `directory`, an absolute path. @throws CliError */
+export async function writeAssets(directory: string, options: AssetOptions): Promise<Assets> {
+  for (const name of programs) await requireOurs(`${directory}/${name}`);
+  await Deno.mkdir(directory, { recursive: true });
+  const held = await holdEnvtestBundle(ownProgram);
+  let [deno, bundle] = [ownProgram.deno, held?.directory];
+  if (options.isSelfContained && bundle !== undefined) {
+    ({ deno, bundle } = await copyProgram(bundle, `${directory}/.sauropod`));
+  }
+  function commandOf(name: string): string {
+    const entry = name === "etcd" ? "envtest_etcd" : "envtest";
+    const module = bundle === undefined
+      ? [`--config=${ownProgram.file("deno.json")}`, ownProgram.file(`cluster/entry/${entry}.ts`)]
+      : ["--no-config", `${bundle}/${entry}.js`];
+    return [deno, "run", "--allow-all", "--quiet", "--no-check", "--no-lock", engineFlags, ...module, name].map(
+      shellWord,
+    ).join(" ");
+  }
+  // Suites change HOME, and Deno would lose its cache of packages and compiled code.
+  const cache = ["HOME", "XDG_CACHE_HOME", "DENO_DIR"].map((name) => {
+    const value = Deno.env.get(name);
+    return value === undefined ? `unset ${name}` : `export ${name}=${shellWord(value)}`;
+  });
+  const logFile = `${directory}/warnings.log`;
+  for (const name of programs) {
+    const lines = name === "kubectl" ? [`exec ${options.kubectl} "$@"`] : [
+      // envtest passes some flags only if the help names them, so it names none.
+      `case "$1" in -h | --help | --version) echo "Sauropod's stand-in for ${name}"; exit 0 ;; esac`,
+      ...cache,
+      `DENO_NO_UPDATE_CHECK=1 exec ${commandOf(name)} "$PPID" "\${${modeVariable}:-${options.mode}}" ` +
+      `${shellWord(logFile)} "$@"`,
+    ];
+    // Renamed into place, since a suite may be running the old script.
+    const unfinished = `${directory}/.${name}.${Deno.pid}`;
+    await Deno.writeTextFile(unfinished, ["#!/bin/sh", marker, ...lines, ""].join("\n"), { mode: 0o755 });
+    await Deno.rename(unfinished, `${directory}/${name}`);
+  }
+  return {
+    logFile,
+    variables: {
+      KUBEBUILDER_ASSETS: directory,
+      // Kubebuilder's Makefile overwrites KUBEBUILDER_ASSETS. These win over it, and the last makes setup-envtest keep it.
+      TEST_ASSET_ETCD: `${directory}/etcd`,
+      TEST_ASSET_KUBE_APISERVER: `${directory}/kube-apiserver`,
+      TEST_ASSET_KUBECTL: `${directory}/kubectl`,
+      ENVTEST_USE_ENV: "true",
+    },
+    [Symbol.dispose]: () => held?.[Symbol.dispose](),
+  };
+}
+
+async function requireOurs(path: string): Promise<void> {
+  const info = await Deno.lstat(path).catch(() => null);
+  if (info === null || info.isFile && info.size < 65_536 && (await Deno.readTextFile(path)).includes(marker)) return;
+  throw usageError(`${path} exists and was not written by this command`, {
+    hint: "choose a directory of its own; nothing was changed",
+  });
+}
+
+/** Each build gets its own subdirectory, so that running stand-ins keep their files. */
+async function copyProgram(source: string, parent: string): Promise<{ deno: string; bundle: string }> {
+  const build = isCompiled() ? (await Deno.readTextFile(ownProgram.file(buildFile))).trim() : source.split("/").at(-1);
+  const bundle = `${parent}/${build}`;
+  if (await Deno.stat(bundle).catch(() => null) === null) {
+    const unfinished = `${bundle}.${Deno.pid}`;
+    try {
+      await copyDirectory(source, unfinished);
+      if (isCompiled()) await linkOrCopy(ownProgram.deno, `${unfinished}/deno`);
+      // Another command may have been faster.
+      await Deno.rename(unfinished, bundle).catch(() => Deno.stat(bundle));
+    } finally {
+      await Deno.remove(unfinished, { recursive: true }).catch(() => {});
+    }
+  }
+  return { deno: isCompiled() ? `${bundle}/deno` : ownProgram.deno, bundle };
+}

@@ -1,0 +1,79 @@
+import type { FeatureGate } from "../../../api/feature_gates.ts";
+import { createRestClient, createTransport, type RestClient } from "../../../client/mod.ts";
+import { startControllerManager } from "../../../controllers/mod.ts";
+import type {
+  Component,
+  HttpClient,
+  HttpHandler,
+  HttpServeOptions,
+  Platform,
+  TlsIdentity,
+} from "../../../platform/mod.ts";
+import { controllersOfMode, hollowPodCidr, kubeletPort, timersOf } from "../../model/mod.ts";
+
+export interface ControlPlaneOptions {
+  readonly mode: keyof typeof controllersOfMode;
+  readonly tls: TlsIdentity;
+  readonly featureGates: readonly FeatureGate[];
+  readonly clientOf: (user: string) => HttpClient;
+  /** Takes the simulated nodes' handler, which gets no socket. */
+  readonly serveKubelet: (handler: HttpHandler) => void;
+}
+
+const simulatedNodes = 3;
+
+/** The controllers of a mode, and for `full` the scheduler and simulated nodes. */
+export async function startControlPlane(options: ControlPlaneOptions, platform: Platform): Promise<Component> {
+  const { mode, tls, featureGates } = options;
+  // Nothing fails over here, and slow timers survive a busy machine or a debugger.
+  const { leaderElection, node } = timersOf("upstream");
+  const components: Component[] = [];
+  const transports: { close(): void }[] = [];
+  function restClient(user: string): RestClient {
+    const network = { http: { client: () => options.clientOf(`system:${user}`) } };
+    const transport = createTransport({ endpoints: ["https://in-process"] }, { ...platform, network });
+    transports.push(transport);
+    return createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: user });
+  }
+  components.push(startControllerManager({
+    identity: "envtest",
+    controllers: controllersOfMode[mode],
+    timers: {
+      ...leaderElection,
+      nodeMonitorPeriodMs: node.monitorPeriodMs,
+      nodeMonitorGraceMs: node.monitorGraceMs,
+      podEvictionMs: node.podEvictionMs,
+    },
+    clusterCaPem: tls.cert,
+    featureGates,
+  }, { client: restClient("kube-controller-manager"), platform }));
+  if (mode === "full") {
+    const [{ startScheduler }, { startHollowNodes }] = await Promise.all([
+      import("../../../scheduler/mod.ts"),
+      import("../../../kubelet/mod.ts"),
+    ]);
+    const serve = async ({ address, handler }: HttpServeOptions) => {
+      options.serveKubelet(handler);
+      return { address, url: `https://127.0.0.1:${kubeletPort}`, close: async () => {} };
+    };
+    const network = { ...platform.network, http: { ...platform.network.http, serve } };
+    const nodes = { count: simulatedNodes, prefix: "node", address: "127.0.0.1", port: kubeletPort };
+    components.push(
+      startScheduler(
+        { identity: "envtest", schedulerName: "default-scheduler", seed: 1, timers: leaderElection },
+        { ...platform, client: restClient("kube-scheduler") },
+      ),
+      startHollowNodes(
+        { ...nodes, tls, podCidrOf: hollowPodCidr, timers: node },
+        { ...platform, network, client: restClient("hollow-nodes") },
+      ),
+    );
+  }
+  return {
+    ready: Promise.all(components.map(({ ready }) => ready)).then(() => {}),
+    async stop() {
+      await Promise.all(components.map((each) => each.stop()));
+      for (const transport of transports) transport.close();
+    },
+  };
+}

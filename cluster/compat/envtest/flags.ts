@@ -1,0 +1,110 @@
+import { type FeatureGate, featureGates } from "../../../api/feature_gates.ts";
+
+/** kube-apiserver's flags that the stand-in honours. */
+const honoured = [
+  "anonymous-auth",
+  "audit-log-path",
+  "audit-policy-file",
+  "authentication-config",
+  "authorization-mode",
+  "bind-address",
+  "cert-dir",
+  "client-ca-file",
+  "disable-admission-plugins",
+  "enable-admission-plugins",
+  "etcd-servers",
+  "feature-gates",
+  "proxy-client-cert-file",
+  "proxy-client-key-file",
+  "requestheader-allowed-names",
+  "requestheader-client-ca-file",
+  "secure-port",
+  "service-account-issuer",
+  "service-account-signing-key-file",
+  "service-cluster-ip-range",
+  "tls-cert-file",
+  "tls-private-key-file",
+  "token-auth-file",
+] as const;
+
+/** Flags that a test cannot tell from what the stand-in does anyway. The public key follows from the signing key. */
+const harmless =
+  /^(advertise-address=.*|allow-privileged=true|(service-account-key-file|v|vmodule|profiling|etcd-[a-z-]+|audit-log-max[a-z]+)=.*)$/;
+
+/** Settings that forbid or protect something. A test of such a rule must not pass because the rule was ignored. */
+const restricting =
+  /^((authorization-config|authorization-policy-file|authorization-webhook-config-file|admission-control-config-file|encryption-provider-config)=.+|allow-privileged=(false|f|0))$/i;
+/** A term of `--runtime-config` that switches a stable API off. Alpha and beta versions are off anyway. */
+const disabledApi = /^(([\w.-]+\/)?v\d+(\/\w+)?|api\/(all|ga))=false$/i;
+const authorizationModes = ["RBAC", "Node", "AlwaysAllow"];
+/** Upstream's plug-ins that refuse requests, are off by default, and do not exist here. */
+const restrictingPlugins = [
+  "AlwaysDeny",
+  "AlwaysPullImages",
+  "EventRateLimit",
+  "ImagePolicyWebhook",
+  "LimitPodHardAntiAffinityTopology",
+  "PodNodeSelector",
+  "PodTolerationRestriction",
+];
+
+export type FlagName = typeof honoured[number];
+
+/** Each flag's values, in order. Takes `--flag=value`, `--flag value` and `--switch`. */
+export function parseFlags(args: readonly string[]): Map<string, string[]> {
+  const flags = new Map<string, string[]>();
+  for (let at = 0; at < args.length; at++) {
+    const [, name = "", inline] = /^-{0,2}([^=]*)(?:=(.*))?$/s.exec(args[at] ?? "") ?? [];
+    const value = inline ?? (args[at + 1]?.startsWith("-") === false ? args[++at] : undefined) ?? "true";
+    const values = flags.get(name) ?? [];
+    values.push(value);
+    flags.set(name, values);
+  }
+  return flags;
+}
+
+export interface ApiServerFlags {
+  /** The last value, as for upstream's single-valued flags. */
+  last(name: FlagName): string | undefined;
+  /** All values, split at commas. */
+  list(name: FlagName): string[];
+  readonly featureGates: readonly FeatureGate[];
+  /** One sentence for each setting that has no effect. */
+  readonly warnings: readonly string[];
+  /** One sentence for each restriction that cannot be enforced. The apiserver does not start with any. */
+  readonly refusals: readonly string[];
+}
+
+export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
+  const flags = parseFlags(args);
+  const list = (name: FlagName | "runtime-config") =>
+    (flags.get(name) ?? []).flatMap((value) => value.split(",")).map((each) => each.trim()).filter(Boolean);
+  // Values are left out, since an unknown flag may hold a secret.
+  const warnings = [...flags]
+    .filter(([name, values]) => !honoured.some((each) => each === name) && !harmless.test(`${name}=${values.at(-1)}`))
+    .map(([name]) => `--${name} is not supported and was ignored`);
+  const gates = new Map(list("feature-gates").map((each) => [each.split("=")[0], /=(true|t|1)$/i.test(each)]));
+  for (const name of gates.keys()) {
+    if (!featureGates.some((gate) => gate === name)) warnings.push(`feature gate ${name} cannot be switched here`);
+  }
+  for (const mode of list("authorization-mode")) {
+    if (!authorizationModes.includes(mode)) warnings.push(`authorization mode ${mode} is not supported`);
+  }
+  const modes = list("authorization-mode");
+  const refusals = [
+    ...[...flags].flatMap(([name, values]) => restricting.test(`${name}=${values.at(-1)}`) ? [`--${name}`] : []),
+    ...list("runtime-config").filter((term) => disabledApi.test(term)).map((term) => `--runtime-config=${term}`),
+    ...list("enable-admission-plugins").filter((name) => restrictingPlugins.includes(name)),
+    // RBAC would otherwise allow what these modes do not.
+    ...modes.length === 0 || modes.some((mode) => ["RBAC", "AlwaysAllow"].includes(mode))
+      ? []
+      : [`--authorization-mode=${modes}`],
+  ].map((setting) => `${setting} cannot be enforced here: remove it to run without that restriction`);
+  return {
+    last: (name) => flags.get(name)?.at(-1),
+    list,
+    featureGates: featureGates.filter((gate) => gates.get(gate)),
+    warnings,
+    refusals,
+  };
+}

@@ -1,0 +1,95 @@
+import type { FeatureGate } from "../../../api/feature_gates.ts";
+import { kindsWith } from "../../../api/kinds/gated.ts";
+import { createApiServer, type ServerConfig, type ServerDeps } from "../../../apiserver/mod.ts";
+
+import { callHttps, certificates, postHttps, upgradeHttps } from "../../../platform/deno/mod.ts";
+import {
+  type Component,
+  type HttpClient,
+  type HttpHandler,
+  type Platform,
+  tcpAddress,
+  type TlsIdentity,
+} from "../../../platform/mod.ts";
+import { createLocalStore, type LocalStore } from "../../../store/mod.ts";
+import { inProcessClient } from "./in_process.ts";
+import type { EnvtestMode } from "../../model/mod.ts";
+
+export interface TestServerOptions {
+  readonly mode: EnvtestMode;
+  readonly host: string;
+  /** 0: any free port. */
+  readonly port: number;
+  /** The serving certificate; `ca` verifies clients. */
+  readonly tls: TlsIdentity;
+  readonly config: Pick<ServerConfig, "serviceAccount"> & Partial<ServerConfig>;
+  readonly featureGates?: readonly FeatureGate[];
+  /** Absent: a new one in memory. */
+  readonly store?: LocalStore | undefined;
+  /** The revision that a new store starts at. */
+  readonly revision?: number;
+  readonly filter?: ServerDeps["filter"];
+}
+
+export interface TestServer extends Component {
+  readonly url: string;
+  readonly store: LocalStore;
+  /** Calls the apiserver as an administrator, without a socket. */
+  readonly admin: HttpClient;
+}
+
+/** An apiserver with its store in memory and, depending on the mode, the rest of a control plane, all in this process. */
+export async function startTestServer(options: TestServerOptions, platform: Platform): Promise<TestServer> {
+  const { mode, host, tls, featureGates = [], config } = options;
+  const started = Promise.withResolvers<HttpHandler>();
+  // Requests wait instead of failing, so that a client that polls /healthz learns of readiness at once.
+  const listener = await platform.network.http.serve({
+    address: tcpAddress(host, options.port),
+    tls: { ...tls, clientCertificates: true, ...config.frontProxy && { proxyCa: config.frontProxy.ca } },
+    handler: async (request, context) => (await started.promise)(request, context),
+  });
+  const store = options.store ?? createLocalStore(platform, { revision: options.revision });
+  let kubelet: HttpHandler = () => new Response("No kubelet runs in this mode", { status: 503 });
+  const server = createApiServer({
+    name: "envtest",
+    kinds: kindsWith(featureGates),
+    serviceCidr: "10.0.0.0/24",
+    ...mode === "full" && { simulatedCidr: "100.64.0.0/10" },
+    allowLoopbackEndpoints: false,
+    advertise: { address: "127.0.0.1", port: Number(new URL(listener.url).port || 443) },
+    timers: { podTolerationSeconds: 300 },
+    ...config,
+  }, {
+    ...platform,
+    store,
+    kubelets: inProcessClient((...call) => kubelet(...call), { commonName: "kube-apiserver", organizations: [] }),
+    dialHttps: (ca) => platform.network.http.client({ ...ca === undefined ? {} : { tls: { ca } }, http2: false }),
+    ...{ postHttps, callHttps, upgradeHttps, certificates, filter: options.filter },
+  });
+  const clientOf = (commonName: string) =>
+    inProcessClient(server.handle, { commonName, organizations: ["system:masters"] });
+  let controlPlane: Component | undefined;
+  async function start(): Promise<void> {
+    await server.ready;
+    if (mode !== "api") {
+      const { startControlPlane } = await import("./control_plane.ts");
+      const serveKubelet = (handler: HttpHandler) => void (kubelet = handler);
+      controlPlane = await startControlPlane({ mode, tls, featureGates, clientOf, serveKubelet }, platform);
+      await controlPlane.ready;
+    }
+    started.resolve(server.handle);
+  }
+  return {
+    url: listener.url,
+    store,
+    admin: clientOf("admin"),
+    ready: start(),
+    async stop() {
+      started.resolve(server.handle);
+      await controlPlane?.stop();
+      await server.stop();
+      await listener.close();
+      store.close();
+    },
+  };
+}

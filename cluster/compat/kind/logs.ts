@@ -1,0 +1,49 @@
+/** `kind export logs`: the components' logs, and for each node its kubelet's and its pods', laid out as kind does. */
+import { loadArchives } from "../../../platform/deno/mod.ts";
+import { DiskError } from "../../../platform/mod.ts";
+import { dataDirectory, layout } from "../../directory/mod.ts";
+import { exists, writeAll } from "../../system/mod.ts";
+import { type ClusterSpec, workersOf } from "../../model/mod.ts";
+
+const maxRetries = 10;
+
+export async function exportLogs(spec: ClusterSpec, target: string): Promise<void> {
+  const root = dataDirectory(spec.name);
+  await copyFiles(`${root}/${layout.logs}`, `${target}/components`);
+  for (const { node } of workersOf(spec)) {
+    await copyFiles(`${root}/data/kubelet-${node}/var-log/pods`, `${target}/${node}/pods`);
+    const log = [`kubelet-${node}`, "all-in-one"].map((name) => `${target}/components/${name}.log`).find(exists);
+    if (log !== undefined) await Deno.copyFile(log, `${target}/${node}/kubelet.log`);
+  }
+}
+
+/** Regular files only: a pod that mounts /var/log may have put links to the host's files there. */
+async function copyFiles(from: string, to: string): Promise<void> {
+  await Deno.mkdir(to, { recursive: true });
+  if ((await Deno.lstat(from).catch(() => null))?.isDirectory !== true) return;
+  // These are loaded here, because every other kind command starts sooner without them.
+  const { textOfTar } = await import("../../../containers/mod.ts");
+  const { contentOf, walk } = await import("../../operations/backup/mod.ts");
+  const tree = (await loadArchives()).openTree(from);
+  // A pod's logs go with the pod, which may be just now.
+  const done = new Set<string>();
+  try {
+    for (let isComplete = false, tries = 0; !isComplete; tries++) {
+      try {
+        for (const found of walk(tree, (path) => !done.has(path))) {
+          const path = `${to}/${textOfTar(found.path)}`;
+          if (found.info.kind === "directory") Deno.mkdirSync(path, { recursive: true });
+          if (found.info.kind !== "file") continue;
+          using file = Deno.createSync(path);
+          for (const chunk of contentOf(found)) writeAll(file, chunk);
+          done.add(found.path);
+        }
+        isComplete = true;
+      } catch (error) {
+        if (!(error instanceof DiskError && error.kind === "notFound") || tries === maxRetries) throw error;
+      }
+    }
+  } finally {
+    tree.close();
+  }
+}

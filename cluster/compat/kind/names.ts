@@ -1,0 +1,59 @@
+/** kind's names for clusters and nodes, and which of this home's clusters are kind's. */
+import { createHash } from "node:crypto";
+import { controlPlaneRole } from "../config/mod.ts";
+import type { ClusterSpec, NodeSettings } from "../../model/mod.ts";
+import { failedError, fieldsOf, readTextIfPresent, usageError } from "../../system/mod.ts";
+import { clusterNames, dataDirectory, isClusterName, layout, readSpec } from "../../directory/mod.ts";
+
+export type KindCluster = ClusterSpec & { readonly kindName: string };
+
+/** `NAME-control-plane2` is a label's value, which has 63 characters at most. */
+const maxNameLength = 48;
+
+/** @throws CliError */
+export function checkKindName(name: string): string {
+  if (name.length <= maxNameLength && /^[a-z0-9]([a-z0-9-]|(?<!-)\.(?=[a-z0-9]))*$/.test(name)) return name;
+  throw usageError(
+    `'${name}' is not a valid cluster name: use up to ${maxNameLength} lower-case letters, digits, dots and dashes`,
+  );
+}
+
+/** The name that the other verbs know it by: `kind-NAME`, with a hash where that is too long or has dots. */
+export function ownNameOf(kindName: string): string {
+  if (isClusterName(`kind-${kindName}`)) return `kind-${kindName}`;
+  const hash = createHash("sha256").update(kindName).digest("hex").slice(0, 8);
+  return `kind-${kindName.replaceAll(/[^a-z0-9]/g, "-").slice(0, 26)}-${hash}`;
+}
+
+/** `NAME-control-plane`, `NAME-worker`, `NAME-worker2` */
+export function nodeNamesOf(kindName: string, nodes: readonly NodeSettings[]): string[] {
+  const counts = new Map<string, number>();
+  return nodes.filter(({ isHollow }) => !isHollow).map(({ labels }) => {
+    const role = controlPlaneRole in labels ? "control-plane" : "worker";
+    const count = (counts.get(role) ?? 0) + 1;
+    counts.set(role, count);
+    return `${kindName}-${role}${count === 1 ? "" : count}`;
+  });
+}
+
+export async function kindClusters(): Promise<KindCluster[]> {
+  const specs = await Promise.all((await clusterNames()).map(readSpec));
+  return specs.filter((spec): spec is KindCluster => typeof spec?.kindName === "string");
+}
+
+export async function findKindCluster(kindName: string): Promise<KindCluster | null> {
+  return (await kindClusters()).find((each) => each.kindName === kindName) ?? null;
+}
+
+/** @throws CliError */
+export async function requireKindCluster(kindName: string): Promise<KindCluster> {
+  const cluster = await findKindCluster(kindName);
+  if (cluster === null) throw failedError(`no nodes found for cluster "${kindName}"`);
+  return cluster;
+}
+
+/** Whether a deletion of this cluster of kind's was interrupted. */
+export async function isHalfDeleted(kindName: string): Promise<boolean> {
+  const path = `${dataDirectory(ownNameOf(kindName))}/${layout.removedSpec}`;
+  return fieldsOf(await readTextIfPresent(path)).kindName === kindName;
+}

@@ -1,0 +1,2 @@
+/** The reader of KubeSchedulerConfiguration files. */
+export { readSchedulerFormat } from "./scheduler_format.ts";

@@ -1,0 +1,117 @@
+import { truth, ValueError } from "../../../base/values/mod.ts";
+import { type PluginArgs, plugins, strategyTypes, type UserPluginSettings } from "../../../scheduler/mod.ts";
+import {
+  between,
+  fields,
+  list,
+  oneOf,
+  type Reader,
+  type Reading,
+  said,
+  text,
+  then,
+  type Tree,
+  value,
+} from "../config/mod.ts";
+
+/** `pluginConfig` of a KubeSchedulerConfiguration's profile, described as data. */
+
+const int32Max = 2 ** 31 - 1;
+const typed = { apiVersion: said, kind: said };
+const resources = list(
+  then(fields({ name: text }, { weight: between(0, 100) }), ({ name, weight }) => ({ name, weight: weight || 1 })),
+);
+
+const scoringStrategy = then(
+  fields({ type: oneOf(...strategyTypes) }, {
+    resources,
+    requestedToCapacityRatio: fields({
+      shape: list(fields({ utilization: between(0, 100), score: between(0, 10) }, {})),
+    }, {}),
+  }),
+  ({ type, resources = [], requestedToCapacityRatio: { shape } = { shape: [] } }) => {
+    const rises = shape.length > 0 &&
+      shape.every(({ utilization }, i) => utilization > (shape[i - 1]?.utilization ?? -1));
+    if (type === "RequestedToCapacityRatio" && !rises) {
+      throw new ValueError("needs requestedToCapacityRatio.shape, by rising utilization");
+    }
+    return { type, resources, shape };
+  },
+);
+
+const requirements = list(
+  fields({ key: text, operator: oneOf("In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt") }, { values: list(text) }),
+);
+const nodeTerm = fields({}, { matchExpressions: requirements, matchFields: requirements });
+const addedAffinity = fields({}, {
+  requiredDuringSchedulingIgnoredDuringExecution: fields({ nodeSelectorTerms: list(nodeTerm) }, {}),
+  preferredDuringSchedulingIgnoredDuringExecution: list(fields({ weight: between(1, 100), preference: nodeTerm }, {})),
+});
+
+const policy = oneOf("Honor", "Ignore");
+const constraint = fields(
+  { maxSkew: between(1, int32Max), topologyKey: text, whenUnsatisfiable: oneOf("DoNotSchedule", "ScheduleAnyway") },
+  { minDomains: between(1, int32Max), nodeAffinityPolicy: policy, nodeTaintsPolicy: policy },
+);
+
+const ignored: Reader<PluginArgs> = (tree, reading) => void reading.note(tree, "has no meaning here");
+
+const argsByPlugin: Readonly<Record<string, Reader<PluginArgs>>> = {
+  NodeResourcesFit: fields({}, {
+    ...typed,
+    scoringStrategy,
+    ignoredResources: list(text),
+    ignoredResourceGroups: list(text),
+  }),
+  NodeResourcesBalancedAllocation: then(fields({}, { ...typed, resources }), ({ resources = [] }) => {
+    if (["", "cpu,memory"].includes(resources.map(({ name }) => name).sort().join())) return {};
+    throw new ValueError("this scheduler balances cpu and memory");
+  }),
+  NodeAffinity: fields({}, { ...typed, addedAffinity }),
+  InterPodAffinity: fields({}, {
+    ...typed,
+    hardPodAffinityWeight: between(0, 100),
+    ignorePreferredTermsOfExistingPods: value(truth),
+  }),
+  PodTopologySpread: then(
+    fields({}, { ...typed, defaultingType: oneOf("System", "List"), defaultConstraints: list(constraint) }),
+    ({ defaultingType, defaultConstraints = [] }) => {
+      if (defaultingType === "List") return { defaultConstraints };
+      if (defaultConstraints.length > 0) throw new ValueError("defaultConstraints need defaultingType: List");
+      return {};
+    },
+  ),
+  DefaultPreemption: fields({}, {
+    ...typed,
+    minCandidateNodesPercentage: between(0, 100),
+    minCandidateNodesAbsolute: between(0, int32Max),
+  }),
+  VolumeBinding: ignored,
+  DynamicResources: ignored,
+};
+
+const anyTree: Reader<Tree> = (tree) => tree;
+
+/** An entry with a name that is none of ours, and `args.module`, brings a plugin of the user's. */
+export function readPluginConfig(
+  tree: Tree,
+  reading: Reading,
+): { args: PluginArgs; userPlugins?: UserPluginSettings[] } {
+  const args: PluginArgs = {};
+  const userPlugins: UserPluginSettings[] = [];
+  for (const entry of list(fields({ name: anyTree, args: anyTree }, {}))(tree, reading) ?? []) {
+    if (entry.args.kind !== "mapping" || !entry.args.entries.has("module")) {
+      Object.assign(
+        args,
+        argsByPlugin[oneOf(...Object.keys(argsByPlugin))(entry.name, reading) ?? ""]?.(entry.args, reading),
+      );
+      continue;
+    }
+    const name = reading.text(entry.name);
+    const { module = "", ...own } = reading.texts(entry.args);
+    const isTaken = name === "Extenders" || [...plugins, ...userPlugins].some((other) => other.name === name);
+    if (!isTaken && /^[A-Z][\w-]*$/.test(name)) userPlugins.push({ name, module, args: own });
+    else reading.refuse(entry.name, "a plugin from a module needs a name of its own, such as MyPlugin");
+  }
+  return { args, ...userPlugins.length > 0 && { userPlugins } };
+}

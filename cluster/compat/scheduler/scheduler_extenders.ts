@@ -1,0 +1,60 @@
+import { truth, ValueError } from "../../../base/values/mod.ts";
+import type { ExtenderSettings } from "../../../scheduler/mod.ts";
+import { duration } from "../../options/mod.ts";
+import { between, fields, list, type Reader, said, text, then, value } from "../config/mod.ts";
+
+/** `extenders` of a KubeSchedulerConfiguration. */
+
+const url = value((given) => {
+  if (!/^https?:$/.test(URL.parse(given)?.protocol ?? "")) {
+    throw new ValueError("Not a URL that begins with http:// or https://.");
+  }
+  return given;
+});
+
+const pem = then(text, (given) => {
+  try {
+    return atob(given);
+  } catch {
+    throw new ValueError("must be base64");
+  }
+});
+
+const notHere: Reader<never> = (tree, reading) =>
+  void reading.refused("of tlsConfig there are caData, certData and keyData")(tree);
+
+const tlsConfig = then(
+  fields({}, {
+    caData: pem,
+    certData: pem,
+    keyData: pem,
+    caFile: notHere,
+    certFile: notHere,
+    keyFile: notHere,
+    insecure: notHere,
+    serverName: notHere,
+  }),
+  ({ caData: ca, certData: cert, keyData: key }) => ({ ...ca && { ca }, ...cert && key && { cert, key } }),
+);
+
+const extender = fields({ urlPrefix: url }, {
+  filterVerb: text,
+  prioritizeVerb: text,
+  preemptVerb: text,
+  bindVerb: text,
+  weight: between(0, 1_000_000),
+  httpTimeout: value(duration),
+  nodeCacheCapable: value(truth),
+  ignorable: value(truth),
+  managedResources: list(fields({ name: text }, { ignoredByScheduler: value(truth) })),
+  enableHTTPS: said,
+  tlsConfig,
+});
+
+export const readExtenders: Reader<ExtenderSettings[]> = then(list(extender), (all) => {
+  if (all.some(({ prioritizeVerb, weight }) => prioritizeVerb && !weight)) {
+    throw new ValueError("a prioritizeVerb needs a positive weight");
+  }
+  if (all.filter(({ bindVerb }) => bindVerb).length > 1) throw new ValueError("only one extender can bind");
+  return all;
+});

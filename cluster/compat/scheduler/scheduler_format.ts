@@ -1,0 +1,150 @@
+import { nearest, numberBetween, objectName } from "../../../base/values/mod.ts";
+import {
+  type ExtenderSettings,
+  type ExtensionPoint,
+  extensionPoints,
+  plugins,
+  type ProfileSettings,
+} from "../../../scheduler/mod.ts";
+import { DocumentError, type Handler, readDocuments, type Reading, type Tree } from "../config/mod.ts";
+import { readPluginConfig } from "./scheduler_args.ts";
+import { readExtenders } from "./scheduler_extenders.ts";
+
+/** kube-scheduler's own file: `kubescheduler.config.k8s.io/v1`. */
+
+/** Upstream's that are no plugins here, and why. */
+const elsewhere = new Map([
+  ["PrioritySort", "it is always on"],
+  ["DefaultBinder", "it is always on"],
+  ["NodeDeclaredFeatures", "all nodes here have the same features"],
+]);
+/** A node's total is an int32. */
+const weightMax = 1_000_000;
+
+/** @param reading gathers what is wrong, and what has no meaning here */
+export function readSchedulerFormat(text: string, reading: Reading): ProfileSettings[] {
+  const profiles: ProfileSettings[] = [];
+  const own = reading.noted("the cluster sets this itself");
+  const extenders: ExtenderSettings[] = [];
+  let isNamed = false;
+  try {
+    const [tree, ...others] = readDocuments(text);
+    for (const other of others) reading.refuse(other, "one file is one configuration");
+    if (tree !== undefined) {
+      reading.fields(tree, {
+        apiVersion: reading.only(
+          /^kubescheduler\.config\.k8s\.io\/v1$/,
+          reading.refused("must be kubescheduler.config.k8s.io/v1"),
+        ),
+        kind: (each) => isNamed = reading.text(each) === "KubeSchedulerConfiguration",
+        profiles(list) {
+          for (const each of reading.items(list)) {
+            const profile = readProfile(each, reading);
+            const { schedulerName } = profile;
+            if (profiles.some((other) => other.schedulerName === schedulerName)) {
+              reading.refuse(each, `there is a profile ${schedulerName} already`);
+            }
+            profiles.push(profile);
+          }
+        },
+        extenders: (each) => extenders.push(...readExtenders(each, reading) ?? []),
+        percentageOfNodesToScore: reading.noted("all nodes are scored"),
+        podInitialBackoffSeconds: reading.only(/^1$/, reading.noted("it is 1")),
+        podMaxBackoffSeconds: reading.only(/^10$/, reading.noted("it is 10")),
+        parallelism: own,
+        leaderElection: own,
+        clientConnection: own,
+        delayCacheUntilActive: own,
+        enableProfiling: own,
+        enableContentionProfiling: own,
+      });
+    }
+    if (!isNamed) reading.problems.push("its kind must be KubeSchedulerConfiguration");
+  } catch (error) {
+    if (!(error instanceof DocumentError)) throw error;
+    reading.problems.push(error.message);
+  }
+  if (profiles.length === 0) profiles.push({ schedulerName: "default-scheduler" });
+  return extenders.length === 0 ? profiles : profiles.map((profile) => ({ ...profile, extenders }));
+}
+
+function readProfile(tree: Tree, reading: Reading): ProfileSettings {
+  let profile: ProfileSettings = { schedulerName: "default-scheduler" };
+  let switches: Tree | undefined;
+  reading.fields(tree, {
+    schedulerName: (each) =>
+      profile = { ...profile, schedulerName: reading.value(each, objectName) ?? profile.schedulerName },
+    plugins: (each) => switches = each,
+    pluginConfig: (each) => profile = { ...profile, ...readPluginConfig(each, reading) },
+    percentageOfNodesToScore: reading.noted("all nodes are scored"),
+  });
+  const known = [
+    ...plugins.map((plugin) => ({ name: plugin.name, points: extensionPoints.filter((point) => point in plugin) })),
+    ...profile.userPlugins?.map(({ name }) => ({ name, points: extensionPoints })) ?? [],
+  ];
+  return switches === undefined ? profile : { ...profile, ...readPlugins(switches, known, reading) };
+}
+
+type Known = readonly { readonly name: string; readonly points: readonly ExtensionPoint[] }[];
+
+/** The `enabled` and `disabled` lists of one extension point. */
+interface PluginSet {
+  readonly disabled: Map<string, number>;
+  /** With their weights: 1 where none is given, as upstream. */
+  readonly enabled: Map<string, number>;
+}
+
+function readPlugins(tree: Tree, known: Known, reading: Reading): Pick<ProfileSettings, "off" | "weights"> {
+  const sets = new Map<string, PluginSet>();
+  const follows = reading.noted("every plugin that has this point takes part in it");
+  reading.fields(tree, {
+    multiPoint: (each) => sets.set("multiPoint", readSet(each, null, known, reading)),
+    ...Object.fromEntries(
+      extensionPoints.map((
+        point,
+      ): [string, Handler] => [point, (each) => sets.set(point, readSet(each, point, known, reading))]),
+    ),
+    ...Object.fromEntries(
+      ["queueSort", "preFilter", "preScore", "reserve", "permit", "preBind", "bind", "postBind"].map((
+        point,
+      ) => [point, follows]),
+    ),
+  });
+  // A point says more than multiPoint, and enabled more than disabled.
+  const verdict = (name: string, set: PluginSet | undefined) =>
+    set?.enabled.has(name) ? "on" : set?.disabled.has(name) || set?.disabled.has("*") ? "off" : undefined;
+  const offAt = (point: ExtensionPoint) =>
+    known.filter(({ points }) => points.includes(point)).map(({ name }) => name)
+      .filter((name) => (verdict(name, sets.get(point)) ?? verdict(name, sets.get("multiPoint"))) === "off");
+  if (offAt("filter").includes("NodeResourcesFit")) {
+    reading.refuse(tree, "NodeResourcesFit always filters: enable it under filter");
+  }
+  return {
+    off: Object.fromEntries(extensionPoints.map((point) => [point, offAt(point)])),
+    weights: Object.fromEntries([...sets.get("multiPoint")?.enabled ?? [], ...sets.get("score")?.enabled ?? []]),
+  };
+}
+
+/** @param point null: all */
+function readSet(tree: Tree, point: ExtensionPoint | null, known: Known, reading: Reading): PluginSet {
+  const set: PluginSet = { enabled: new Map(), disabled: new Map() };
+  const into = (list: keyof PluginSet): Handler => (items) => {
+    for (const item of reading.items(items)) {
+      let [name, weight] = ["", 1];
+      reading.fields(item, {
+        name: (each) => name = reading.text(each),
+        weight: (each) => weight = reading.value(each, (text) => numberBetween(text, 0, weightMax)) || 1,
+      });
+      const plugin = known.find((each) => each.name === name);
+      if (elsewhere.has(name)) reading.note(item, `${name}: ${elsewhere.get(name)}`);
+      else if (plugin === undefined && !(name === "*" && list === "disabled")) {
+        const near = nearest(name, known.map((each) => each.name));
+        reading.refuse(item, `there is no plugin "${name}"${near === null ? "" : `; did you mean ${near}?`}`);
+      } else if (list === "enabled" && point !== null && !plugin?.points.includes(point)) {
+        reading.refuse(item, `${name} does not take part in ${point}`);
+      } else set[list].set(name, weight);
+    }
+  };
+  reading.fields(tree, { enabled: into("enabled"), disabled: into("disabled") });
+  return set;
+}

@@ -1,0 +1,51 @@
+/** The layout and state of a cluster's directory, its spec file, and the program that its processes run. */
+export { EntryFiles, holdEnvtestBundle, makeBundle } from "./bundle.ts";
+export {
+  belongsTo,
+  clusterNameOf,
+  defaultHub,
+  federationCommand,
+  hubContext,
+  hubNames,
+  lastSpecOf,
+  maxOwnMembers,
+  memberNames,
+  memberSpecOf,
+  requireHub,
+  zoneOf,
+} from "./federation_names.ts";
+export { dataDirectory, ensureHome, homeDirectory, imageDirectory, layout, requireWritable } from "./home.ts";
+export { ownBundle } from "./own_bundle.ts";
+export {
+  buildFile,
+  copyDirectory,
+  denoRun,
+  keepProgram,
+  linkOrCopy,
+  ownProgram,
+  type Program,
+  removeProgram,
+} from "./program.ts";
+export {
+  changeSpec,
+  checkName,
+  clusterNames,
+  isClusterName,
+  parseSpec,
+  readSpec,
+  requireSpec,
+  writeSpec,
+} from "./spec_file.ts";
+export {
+  type Bootstrap,
+  type Claims,
+  clusterDirectories,
+  directoryState,
+  foreignDirectory,
+  type LifecycleLock,
+  lockLifecycle,
+  markers,
+  readCreation,
+  requireUnusedName,
+  writeCreation,
+} from "./state.ts";

@@ -1,0 +1,124 @@
+import { record } from "../../api/json_value.ts";
+import { labelLike } from "../../base/values/mod.ts";
+import {
+  entriesOf,
+  failedError,
+  notReadyError,
+  readTextIfPresent,
+  usageError,
+  withLock,
+  writeTextAtomic,
+} from "../system/mod.ts";
+import { dataDirectory, homeDirectory, layout } from "./home.ts";
+import {
+  type ClusterSpec,
+  maxControlPlanes,
+  maxHollowNodes,
+  maxWorkers,
+  storeBugs,
+  workerRuntimes,
+} from "../model/mod.ts";
+
+const namePattern = /^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/;
+
+export function isClusterName(name: string): boolean {
+  return namePattern.test(name);
+}
+
+export function checkName(name: string): string {
+  if (!isClusterName(name)) {
+    const likeIt = labelLike(name, 40);
+    throw usageError(
+      `Invalid cluster name "${name}": use up to 40 lower-case letters, digits and dashes, beginning and ending with a letter or digit`,
+      likeIt === "" ? {} : { hint: `such as ${likeIt}` },
+    );
+  }
+  return name;
+}
+
+/** The spec of an existing cluster, or null. */
+export async function readSpec(name: string): Promise<ClusterSpec | null> {
+  const path = `${dataDirectory(name)}/${layout.spec}`;
+  const text = await readTextIfPresent(path);
+  if (text === null) return null;
+  return parseSpec(text, path);
+}
+
+/** For a cluster's own processes, whose working directory is the cluster's. */
+export function readOwnSpec(): ClusterSpec {
+  return parseSpec(Deno.readTextFileSync(layout.spec), layout.spec);
+}
+
+/** Names of the directories that hold a cluster with a readable spec, sorted. */
+export async function clusterNames(): Promise<string[]> {
+  const names: string[] = [];
+  for (const name of await entriesOf(homeDirectory()) ?? []) {
+    if (!name.startsWith(".") && await readSpec(name).catch(() => null) !== null) names.push(name);
+  }
+  return names.sort();
+}
+
+export async function requireSpec(name: string): Promise<ClusterSpec> {
+  const spec = await readSpec(checkName(name));
+  if (spec === null) {
+    const others = await clusterNames();
+    throw notReadyError(`No cluster named "${name}"`, {
+      hint: others.length > 0
+        ? `choose one with --name: ${others.join(", ")}`
+        : `deno task cluster up --name ${name} makes it`,
+    });
+  }
+  return spec;
+}
+
+/** @param directory the cluster's own */
+export async function writeSpec(directory: string, spec: ClusterSpec): Promise<void> {
+  await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n", 0o600, true);
+}
+
+/**
+ * Changes the spec under a lock, so that the second of two concurrent changes sees the first.
+ * @returns what was written
+ */
+export async function changeSpec(directory: string, change: (spec: ClusterSpec) => ClusterSpec): Promise<ClusterSpec> {
+  const path = `${directory}/${layout.spec}`;
+  return await withLock(`${directory}/${layout.specLock}`, async () => {
+    const changed = change(parseSpec(await Deno.readTextFile(path), path));
+    await writeSpec(directory, changed);
+    return changed;
+  });
+}
+
+export function parseSpec(text: string, path: string): ClusterSpec {
+  let value: unknown;
+  try {
+    value = JSON.parse(text.replace(/^\ufeff/, ""));
+  } catch (cause) {
+    throw failedError(`Cannot read ${path}: it is not JSON in UTF-8`, { cause });
+  }
+  if (!isSpec(value)) throw failedError(`Cannot read ${path}: it is not a cluster of this version`);
+  const limits = { controlPlanes: maxControlPlanes, workers: maxWorkers, hollowNodes: maxHollowNodes } as const;
+  for (const field of ["controlPlanes", "workers", "hollowNodes"] as const) {
+    if (value[field] <= limits[field]) continue;
+    throw failedError(`Cannot read ${path}: too many ${field}: the limit is ${limits[field]}`);
+  }
+  return value;
+}
+
+function isSpec(value: unknown): value is ClusterSpec {
+  const fields = record(value);
+  const isCount = (field: string) => Number.isSafeInteger(fields[field]) && Number(fields[field]) >= 0;
+  return (fields.version === 1 || fields.version === 2) && typeof fields.name === "string" &&
+    typeof fields.clusterId === "string" &&
+    ["controlPlanes", "workers", "hollowNodes", "slice", "port"].every(isCount) &&
+    (fields.storeMembers === undefined || isStoreMembers(fields.storeMembers)) &&
+    (fields.bug === undefined || storeBugs.some((bug) => bug === fields.bug)) &&
+    workerRuntimes.some((runtime) => runtime === fields.runtime) &&
+    (fields.timers === "fast" || fields.timers === "network" || fields.timers === "upstream");
+}
+
+function isStoreMembers(value: unknown): boolean {
+  const { numbers, next } = record(value);
+  return Array.isArray(numbers) && numbers.length > 0 && Number.isSafeInteger(next) &&
+    numbers.every((each) => Number.isSafeInteger(each) && each >= 0 && each < Number(next));
+}

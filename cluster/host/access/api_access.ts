@@ -1,0 +1,32 @@
+import { createRestClient, createTransport } from "../../../client/mod.ts";
+import type { RestClient, Transport } from "../../../client/types.ts";
+import type { Platform, TlsIdentity } from "../../../platform/mod.ts";
+import { stretched } from "../../system/mod.ts";
+import { dataDirectory, layout } from "../../directory/mod.ts";
+import { balancerUrl, type ClusterSpec, isWorkerOnly } from "../../model/mod.ts";
+
+const responseMs = 10_000;
+
+/** The administrator's client, through the balancer: what kubectl would see. */
+export function adminClient(spec: ClusterSpec, platform: Platform): RestClient {
+  return createRestClient(adminTransport(spec, platform), { encoding: "json", userAgent: "sauropod-cluster" });
+}
+
+export function adminTransport(spec: ClusterSpec, platform: Platform): Transport {
+  return createTransport({
+    endpoints: [balancerUrl(spec)],
+    tls: adminTls(spec),
+    requestTimeoutMs: stretched(responseMs),
+  }, platform);
+}
+
+export function adminTls(spec: ClusterSpec): TlsIdentity {
+  // A worker is nobody's administrator: it sees what its node may.
+  return identityOf(spec, isWorkerOnly(spec) ? spec.joined?.node ?? "" : "admin");
+}
+
+/** A certificate of the cluster's `pki/`, with its key and its CA certificate. */
+export function identityOf({ name }: ClusterSpec, who: string, authority = "ca"): TlsIdentity {
+  const read = (file: string) => Deno.readTextFileSync(`${dataDirectory(name)}/${layout.pki}/${file}`);
+  return { ca: read(`${authority}.crt`), cert: read(`${who}.crt`), key: read(`${who}.key`) };
+}

@@ -1,0 +1,127 @@
+import type { ConfigMap, StorageClass } from "../../../api/gen/types.ts";
+import { configMaps, storageClasses } from "../../../api/resources.ts";
+import { localProvisioner, waitsForConsumer } from "../../../api/volume_binding.ts";
+import type { Manifest } from "../../../addons/common/mod.ts";
+import type { Secret } from "../../../api/gen/types.ts";
+import { secrets } from "../../../api/resources.ts";
+import { isAlreadyExists, isNotFound, nullIfNotFound } from "../../../client/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
+import type { Program } from "../../../kubelet/mod.ts";
+import { selfSigned } from "../../../platform/deno/mod.ts";
+import { addOnList, defaultClass } from "./addon_list.ts";
+import { usageError } from "../../system/mod.ts";
+import { type AddOn, addOns, authorityDays, type ClusterSpec, type WorkerRuntime } from "../../model/mod.ts";
+import { ownBundle, ownProgram } from "../../directory/mod.ts";
+
+/** Add-ons are ordinary objects that `up` creates in a cluster. From then on they belong to its users. */
+
+/** The programs in the add-ons' images. Every kubelet knows all of them, so that one can be enabled at any time. */
+export const addOnPrograms: readonly Program[] = addOns.flatMap((name) => {
+  const { program } = addOnList[name];
+  return program === undefined ? [] : [{
+    repository: `sauropod.dev/${name}`,
+    module: ownProgram.file(`cluster/entry/${name}.ts`),
+    bundle: ownBundle === null ? undefined : `${ownBundle}/${name}.bundle.js`,
+    // With Deno's own datagrams UDP costs half as much.
+    flags: ["--unstable-net", `--v8-flags=--expose-gc,${program.v8Flags}`, ...program.writes ? ["--allow-write"] : []],
+    sources: ["addons", "api", "base", "client", "cluster/entry", "platform"].map(ownProgram.file),
+  }];
+});
+
+export function hasDns({ addOns = [] }: Pick<ClusterSpec, "addOns">): boolean {
+  return addOns.includes("dns");
+}
+
+interface Workers {
+  readonly runtime: WorkerRuntime;
+  readonly workers: number;
+  readonly storeOnly?: boolean | undefined;
+}
+
+export function canRun(name: AddOn, { runtime, workers, storeOnly = false }: Workers): boolean {
+  const { program } = addOnList[name];
+  return program === undefined || (program.runtimes.includes(runtime) && workers > 0 && !storeOnly);
+}
+
+/** @param asked the words before its name in the error @throws {CliError} */
+export function requireRunnable(name: AddOn, cluster: Workers, asked: string): void {
+  const { program } = addOnList[name];
+  if (program === undefined || canRun(name, cluster)) return;
+  throw usageError(`${asked} ${name} needs workers of --runtime ${program.runtimes.join(" or ")}`, {
+    hint: program.hint ?? "it runs in a pod, and simulated pods run nothing",
+  });
+}
+
+interface AddOnRequest extends Omit<Workers, "runtime"> {
+  readonly hollowNodes: number;
+  /** Absent: the default add-ons. */
+  readonly addOns?: readonly AddOn[] | undefined;
+}
+
+/** @throws {CliError} when pods of that runtime could not use what was asked for */
+export function chooseAddOns(request: AddOnRequest, runtime: WorkerRuntime): readonly AddOn[] {
+  const { addOns: wanted, storeOnly = false, workers, hollowNodes } = request;
+  const cluster = { runtime, workers, storeOnly };
+  for (const name of wanted ?? []) requireRunnable(name, cluster, "--addons");
+  const hasPods = !storeOnly && workers + hollowNodes > 0;
+  return wanted ?? addOns.filter((name) => hasPods && addOnList[name].isUsual && canRun(name, cluster));
+}
+
+/** Makes what is missing, and changes nothing that is there. Their pods start when they can: nobody waits. */
+export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promise<void> {
+  for (const name of spec.addOns ?? []) {
+    for (const manifest of await objectsOf(name, spec, client)) await createIfMissing(manifest, client);
+  }
+}
+
+/** Holds the default StorageClass while that is replaced. */
+const savedClass = { namespace: "kube-system", name: "sauropod-default-class" };
+
+/**
+ * Makes the default StorageClass wait for a claim's first pod, so that volumes spread over the machines as pods do. The
+ * mode is immutable, so the class is replaced. It is saved first, and the next call finishes an interrupted one.
+ */
+export async function delayVolumeBinding(client: RestClient): Promise<void> {
+  const name = defaultClass.metadata?.name ?? "";
+  const old = await client.get<StorageClass>(storageClasses, name).catch(nullIfNotFound);
+  if (old?.provisioner === localProvisioner && !waitsForConsumer(old)) {
+    const { labels = {}, annotations = {} } = old.metadata ?? {};
+    const next = { ...old, metadata: { name, labels, annotations }, volumeBindingMode: "WaitForFirstConsumer" };
+    await client.delete(configMaps, savedClass.name, savedClass.namespace).catch(nullIfNotFound);
+    await client.create<ConfigMap>(configMaps, { metadata: savedClass, data: { class: JSON.stringify(next) } });
+    await client.delete(storageClasses, name);
+  }
+  const saved = await client.get<ConfigMap>(configMaps, savedClass.name, savedClass.namespace).catch(nullIfNotFound);
+  if (saved === null) return;
+  await createIfMissing([storageClasses, JSON.parse(saved.data?.["class"] ?? "")], client);
+  await client.delete(configMaps, savedClass.name, savedClass.namespace);
+}
+
+/** A kind that was only just defined is not served at once. */
+const newKind = { tries: 200, pauseMs: 50 };
+
+export async function createIfMissing([info, object]: Manifest, client: RestClient): Promise<void> {
+  const { name = "", namespace } = object.metadata ?? {};
+  for (let tries = 1;; tries++) {
+    try {
+      return void await client.create(info, object);
+    } catch (error) {
+      // A Service that is there is refused for its address before its name is looked at.
+      if (isAlreadyExists(error) || await client.get(info, name, namespace).catch(() => null)) return;
+      if (!isNotFound(error) || tries === newKind.tries) throw error;
+      await new Promise((resolve) => setTimeout(resolve, newKind.pauseMs));
+    }
+  }
+}
+
+export function objectsOf(name: AddOn, spec: ClusterSpec, client: RestClient): Promise<readonly Manifest[]> {
+  return addOnList[name].objects(spec, async ({ secret, host }) => {
+    try {
+      const { data = {} } = await client.get<Secret>(secrets, secret, "kube-system");
+      return { cert: atob(data["tls.crt"] ?? ""), key: atob(data["tls.key"] ?? "") };
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+      return await selfSigned(host, authorityDays);
+    }
+  });
+}

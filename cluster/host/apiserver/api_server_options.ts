@@ -1,0 +1,217 @@
+import { parseYaml } from "../../../api/codec/mod.ts";
+import { encodeBase64 } from "../../../base/base64.ts";
+import {
+  AdmissionPluginError,
+  type AuditPolicy,
+  configurationOfFlags,
+  enabledPlugins,
+  type EncryptionRule,
+  type OidcFlags,
+  parseAuditPolicy,
+  parseAuthenticationConfiguration,
+  parseEncryptionConfiguration,
+  parseTokenFile,
+  parseTokenWebhook,
+  type ServerConfig,
+} from "../../../apiserver/mod.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { unpastedYaml } from "../../../base/values/mod.ts";
+import { textOfFile } from "../../../base/text_file.ts";
+import { readUserFile, usageError } from "../../system/mod.ts";
+import { layout } from "../../directory/mod.ts";
+import type { ApiServerOptions } from "../../model/mod.ts";
+
+/**
+ * The apiserver flags of `up`. Files are read once, copied into the cluster's `config/`, and read from there
+ * afterwards.
+ */
+export interface ApiServerRequest {
+  /** A fresh AES-GCM key for Secrets. */
+  readonly encryptSecrets?: boolean;
+  /** An EncryptionConfiguration. */
+  readonly encryptionConfigFile?: string;
+  /** A Policy of audit.k8s.io/v1. */
+  readonly auditPolicyFile?: string;
+  /** An AuthenticationConfiguration; the flags say one issuer the classic way. */
+  readonly authenticationConfigFile?: string;
+  readonly oidc?: Omit<OidcFlags, "ca"> & { readonly caFile?: string };
+  /** `token,user,uid,"group,group"` a line. */
+  readonly tokenAuthFile?: string;
+  /** A kubeconfig whose first cluster answers TokenReviews. */
+  readonly tokenWebhookFile?: string;
+  /** Names of admission plug-ins. */
+  readonly enableAdmissionPlugins?: readonly string[];
+  readonly disableAdmissionPlugins?: readonly string[];
+  readonly eventTtlMs?: number;
+}
+
+export interface ReadOptions {
+  readonly options: ApiServerOptions;
+  /** Name in `config/` and text. */
+  readonly files: ReadonlyMap<string, string>;
+}
+
+const yearMs = 8_760 * 3_600_000;
+
+const files = {
+  encryption: "encryption.yaml",
+  audit: "audit-policy.yaml",
+  authentication: "authentication.yaml",
+  tokens: "tokens.csv",
+  tokenWebhook: "token-webhook.yaml",
+} as const;
+
+/** Reads and checks the files that the flags name. */
+export async function readApiServerRequest(request: ApiServerRequest): Promise<ReadOptions> {
+  const kept = new Map<string, string>();
+  if (request.encryptSecrets === true && request.encryptionConfigFile !== undefined) {
+    throw usageError("--encrypt-secrets and --encryption-provider-config cannot be used together");
+  }
+  if (request.encryptSecrets === true) kept.set(files.encryption, freshEncryption());
+  if (request.encryptionConfigFile !== undefined) {
+    kept.set(files.encryption, await readChecked(request.encryptionConfigFile, parseEncryptionConfiguration));
+  }
+  if (request.auditPolicyFile !== undefined) {
+    kept.set(files.audit, await readChecked(request.auditPolicyFile, parseAuditPolicy));
+  }
+  await keepAuthentication(request, kept);
+  const plugins = admissionPlugins(request);
+  const { eventTtlMs } = request;
+  if (eventTtlMs !== undefined && !(eventTtlMs >= 1_000 && eventTtlMs <= yearMs)) {
+    throw usageError("--event-ttl must be between 1s and 8760h");
+  }
+  const present = Object.entries(files).filter(([, file]) => kept.has(file)).map(([option]) => [option, true]);
+  return {
+    options: {
+      ...omitUndefined({ eventTtlMs, admissionPlugins: plugins ?? undefined }),
+      ...Object.fromEntries(present),
+    },
+    files: kept,
+  };
+}
+
+async function keepAuthentication(request: ApiServerRequest, kept: Map<string, string>): Promise<void> {
+  const { authenticationConfigFile, oidc, tokenAuthFile, tokenWebhookFile } = request;
+  if (authenticationConfigFile !== undefined && oidc !== undefined) {
+    throw usageError("--authentication-config cannot be used with the --oidc flags");
+  }
+  if (authenticationConfigFile !== undefined) {
+    kept.set(files.authentication, await readChecked(authenticationConfigFile, parseAuthenticationConfiguration));
+  }
+  if (oidc !== undefined) {
+    const { caFile, ...flags } = oidc;
+    const ca = caFile === undefined ? {} : { ca: await readUserFile(caFile) };
+    const configuration = configurationOfFlags({ ...flags, ...ca });
+    checked("--oidc-issuer-url", () => parseAuthenticationConfiguration(configuration));
+    kept.set(files.authentication, JSON.stringify(configuration, null, 2) + "\n");
+  }
+  if (tokenAuthFile !== undefined) {
+    const text = await readUserFile(tokenAuthFile);
+    checked(tokenAuthFile, () => parseTokenFile(text));
+    kept.set(files.tokens, text);
+  }
+  if (tokenWebhookFile !== undefined) {
+    kept.set(files.tokenWebhook, await readChecked(tokenWebhookFile, parseTokenWebhook));
+  }
+}
+
+function admissionPlugins(
+  { enableAdmissionPlugins: enable = [], disableAdmissionPlugins: disable = [] }: ApiServerRequest,
+): Required<ApiServerOptions>["admissionPlugins"] | null {
+  if (enable.length + disable.length === 0) return null;
+  try {
+    enabledPlugins({ enable, disable });
+  } catch (cause) {
+    if (!(cause instanceof AdmissionPluginError)) throw cause;
+    throw usageError(cause.message, { cause });
+  }
+  return { enable, disable };
+}
+
+/** The text of `path`, if `check` takes it. */
+async function readChecked(path: string, check: (value: unknown) => unknown): Promise<string> {
+  const text = asYaml(await readUserFile(path));
+  checked(path, () => {
+    const { value } = parseYaml(text);
+    if (value === null || value === undefined) throw new Error("it says nothing");
+    check(value);
+  });
+  return text;
+}
+
+/** As it was written, or as it was before it was pasted where only that can be read. */
+function asYaml(text: string): string {
+  const unpasted = unpastedYaml(text);
+  if (unpasted === text) return text;
+  try {
+    parseYaml(text);
+    return text;
+  } catch {
+    return unpasted;
+  }
+}
+
+function checked(what: string, check: () => unknown): void {
+  try {
+    check();
+  } catch (cause) {
+    throw usageError(`Cannot use ${what}: ${errorMessage(cause)}`, { cause });
+  }
+}
+
+/** Returns the files that these options need, relative to the cluster's directory. */
+export function configPaths(options: ApiServerOptions): string[] {
+  return Object.entries(files).filter(([option]) => option in options).map(([, file]) => `${layout.config}/${file}`);
+}
+
+function freshEncryption(): string {
+  const secret = encodeBase64(crypto.getRandomValues(new Uint8Array(32)));
+  return `apiVersion: apiserver.config.k8s.io/v1
+kind: EncryptionConfiguration
+resources:
+  - resources: [secrets]
+    providers:
+      - aesgcm:
+          keys:
+            - name: key1
+              secret: ${secret}
+      # What was written before: read, and encrypted when it is next written.
+      - identity: {}
+`;
+}
+
+/** The options of a starting apiserver, loaded from the files as they are now. */
+export interface LoadedOptions {
+  readonly encryption?: EncryptionRule[];
+  readonly auditPolicy?: AuditPolicy;
+  readonly authentication: Required<ServerConfig>["authentication"];
+}
+
+export function loadApiServerOptions(options: ApiServerOptions): LoadedOptions {
+  return {
+    ...(options.encryption === true ? { encryption: load(files.encryption, parseEncryptionConfiguration) } : {}),
+    ...(options.audit === true ? { auditPolicy: load(files.audit, parseAuditPolicy) } : {}),
+    authentication: {
+      ...(options.authentication === true ? load(files.authentication, parseAuthenticationConfiguration) : {}),
+      ...(options.tokens === true
+        ? { tokens: parseTokenFile(textOfFile(Deno.readFileSync(`${layout.config}/${files.tokens}`))) }
+        : {}),
+      ...(options.tokenWebhook === true ? { webhook: load(files.tokenWebhook, parseTokenWebhook) } : {}),
+    },
+  };
+}
+
+/** Returns the path of an apiserver's audit log, relative to the cluster's directory. */
+export function auditLogPath(component: string): string {
+  return `${layout.logs}/audit-${component}.log`;
+}
+
+function load<T>(file: string, parse: (value: unknown) => T): T {
+  const path = `${layout.config}/${file}`;
+  try {
+    return parse(parseYaml(textOfFile(Deno.readFileSync(path))).value);
+  } catch (cause) {
+    throw new Error(`Cannot use ${path}: ${errorMessage(cause)}`, { cause });
+  }
+}

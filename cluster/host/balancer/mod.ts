@@ -1,0 +1,2 @@
+/** The TCP balancer in front of the apiservers. */
+export { bufferBytes } from "./balancer.ts";

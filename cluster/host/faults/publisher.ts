@@ -1,0 +1,97 @@
+import { Mutex } from "../../../platform/async/mod.ts";
+import type { FrameConnection, Timers } from "../../../platform/mod.ts";
+import { fieldsOf } from "../../system/mod.ts";
+import { asFaultTable, changed, type FaultChange, type FaultTable, isEmpty, noFaults } from "./table.ts";
+
+/** How long a component may take to say that it has the newest table; one that is paused takes longer. */
+const toldMaxMs = 1_000;
+
+export interface PublishResult {
+  readonly table: FaultTable;
+  /** Components that run and have not said that they know of it. */
+  readonly silent: readonly string[];
+}
+
+export interface FaultPublisher {
+  readonly table: FaultTable;
+  /** A component asks to be told, now and at every change. Takes over the connection. */
+  subscribe(name: string, connection: FrameConnection): void;
+  /** Resolves when the file is written and every component that listens knows, or has been silent too long. */
+  change(change: FaultChange): Promise<PublishResult>;
+}
+
+/**
+ * Publishes the fault table to the components. Those that start later read it from a file before they dial anyone.
+ * Faults last only as long as the supervisor runs.
+ */
+export function createFaultPublisher(
+  config: { readonly save: (table: FaultTable) => Promise<void> },
+  deps: { readonly timers: Timers; readonly encode: (message: { op: "table"; table: FaultTable }) => Uint8Array },
+): FaultPublisher {
+  const listeners = new Map<string, { readonly connection: FrameConnection; version: number }>();
+  const waiting = new Set<() => void>();
+  let table = noFaults;
+  const changes = new Mutex();
+
+  function subscribe(name: string, connection: FrameConnection): void {
+    const listener = { connection, version: -1 };
+    const closeBefore = connection.onClose;
+    listeners.set(name, listener);
+    connection.onFrame = (frame) => {
+      const { op, version } = fieldsOf(frame);
+      if (op === "applied" && typeof version === "number") listener.version = version;
+      for (const wake of [...waiting]) wake();
+    };
+    connection.onClose = (error) => {
+      if (listeners.get(name) === listener) listeners.delete(name);
+      for (const wake of [...waiting]) wake();
+      closeBefore(error);
+    };
+    connection.send(deps.encode({ op: "table", table }));
+  }
+
+  function silent(): string[] {
+    return [...listeners].flatMap(([name, each]) => each.version < table.version ? [name] : []);
+  }
+
+  async function tell(): Promise<PublishResult> {
+    for (const { connection } of listeners.values()) connection.send(deps.encode({ op: "table", table }));
+    await new Promise<void>((resolve) => {
+      const done = () => {
+        timer.cancel();
+        waiting.delete(check);
+        resolve();
+      };
+      const check = () => {
+        if (silent().length === 0) done();
+      };
+      const timer = deps.timers.schedule(toldMaxMs, done);
+      waiting.add(check);
+      check();
+    });
+    return { table, silent: silent() };
+  }
+
+  return {
+    get table() {
+      return table;
+    },
+    subscribe,
+    change: (change) =>
+      changes.run(async () => {
+        table = changed(table, change);
+        await config.save(table);
+        return await tell();
+      }),
+  };
+}
+
+/** The file's text: "" when nothing is wrong. */
+export function encodeTable(table: FaultTable): string {
+  return isEmpty(table) ? "" : JSON.stringify(table) + "\n";
+}
+
+/** Decodes the fault table's file. A missing, empty or unreadable file means that there are no faults. */
+export function decodeTable(text: string | null): FaultTable {
+  return asFaultTable(fieldsOf(text)) ?? noFaults;
+}

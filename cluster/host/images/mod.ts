@@ -1,0 +1,68 @@
+import {
+  createImageStore,
+  type ImageMaker,
+  type ImageStore,
+  type RegistrySettings,
+  type UnpackerProgram,
+} from "../../../containers/mod.ts";
+import { loadArchives } from "../../../platform/deno/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { exists } from "../../system/mod.ts";
+import { hasManyIds, inUserNamespace } from "../rootless/mod.ts";
+import { denoRun, homeDirectory, imageDirectory, ownProgram } from "../../directory/mod.ts";
+
+/** Where Linux distributions keep the authorities that a machine trusts. */
+const bundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"];
+
+/** The images of this machine's user, which all clusters share. */
+export async function openImageStore(
+  platform: Platform,
+  directory = imageDirectory(),
+): Promise<ImageStore & ImageMaker> {
+  return await createImageStore({ ...platform, archives: await loadArchives() }, {
+    directory,
+    machine: { os: "linux", architecture: Deno.build.arch === "aarch64" ? "arm64" : "amd64" },
+    unpacker: unpackerProgram(),
+    registries: registrySettings(homeDirectory()),
+    ...(isInIdRange() ? { layers: "layers-by-range" } : {}),
+  });
+}
+
+/** Whether this is an ordinary user's own root, who gives files to all ids of a range (rootless/ids.ts). */
+function isInIdRange(): boolean {
+  if (Deno.build.os !== "linux" || Deno.uid() !== 0) return false;
+  const map = Deno.readTextFileSync("/proc/self/uid_map");
+  return !/^\s*0\s+0\s/.test(map) && hasManyIds(map);
+}
+
+export function unpackerProgram(): UnpackerProgram {
+  const command = denoRun(ownProgram, [], ownProgram.file("cluster/entry/unpack_layers.ts"));
+  // Images have directories that their owner may not write to.
+  const isOrdinary = Deno.build.os === "linux" && Deno.uid() !== 0;
+  return {
+    ...isOrdinary ? inUserNamespace(command, null) : command,
+    env: given("HOME", "XDG_CACHE_HOME", "DENO_DIR", "PATH"),
+  };
+}
+
+/** Returns those of the named environment variables that are set. */
+function given(...names: readonly string[]): Record<string, string> {
+  return Object.fromEntries(names.flatMap((name) => {
+    const value = Deno.env.get(name);
+    return value === undefined ? [] : [[name, value]];
+  }));
+}
+
+function registrySettings(home: string): RegistrySettings {
+  const { HOME = "", DOCKER_CONFIG = `${HOME}/.docker`, SSL_CERT_FILE } = given(
+    "HOME",
+    "DOCKER_CONFIG",
+    "SSL_CERT_FILE",
+  );
+  const roots = (SSL_CERT_FILE === undefined ? bundles : [SSL_CERT_FILE]).find(exists) ?? null;
+  return {
+    hosts: [`${home}/certs.d`, "/etc/containerd/certs.d", "/etc/docker/certs.d"],
+    dockerConfig: { path: `${DOCKER_CONFIG}/config.json`, env: Deno.env.toObject() },
+    roots,
+  };
+}

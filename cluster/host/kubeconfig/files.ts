@@ -1,0 +1,154 @@
+import { Buffer } from "node:buffer";
+import { delimiter, dirname, resolve } from "node:path";
+import { TextFileError, textOfFile } from "../../../base/text_file.ts";
+import {
+  accountOf,
+  CliError,
+  failedError,
+  giveToCaller,
+  makeCallersDirectory,
+  mayExist,
+  sudoCaller,
+  systemFailure,
+} from "../../system/mod.ts";
+
+/** The user's kubeconfigs in the order in which kubectl reads them: all of `$KUBECONFIG`, else `~/.kube/config`. */
+export function kubeconfigPaths(): string[] {
+  const named = (Deno.env.get("KUBECONFIG") ?? "").split(delimiter).filter((path) => path !== "");
+  if (named.length > 0) return [...new Set(named)];
+  const home = Deno.env.get("HOME") ?? Deno.env.get("USERPROFILE");
+  return home === undefined || home === "" ? [] : [`${home}/.kube/config`];
+}
+
+/** Under sudo, the kubeconfig of the calling user, unless KUBECONFIG or HOME say where the context is wanted. */
+export function callersKubeconfig(): string | undefined {
+  const caller = (Deno.env.get("KUBECONFIG") ?? "") === "" ? sudoCaller() : null;
+  if (caller === null || Deno.env.get("HOME") !== accountOf(0)?.home) return undefined;
+  return `${caller.home}/.kube/config`;
+}
+
+/** Where a new context goes, by kubectl's and kind's rule: the first file that exists, else the last of the list. */
+export async function pathForNew(paths: readonly string[]): Promise<string | undefined> {
+  for (const path of paths) if (await mayExist(path)) return path;
+  return paths.at(-1);
+}
+
+/**
+ * The file's text, or null when there is none. A byte-order mark stays in it.
+ * @throws CliError when it cannot be read, or is in an encoding that kubectl does not read
+ */
+export async function readKubeconfig(path: string): Promise<string | null> {
+  let bytes: Uint8Array;
+  try {
+    bytes = await Deno.readFile(path);
+  } catch (cause) {
+    if (cause instanceof Deno.errors.NotFound) return null;
+    throw cannotChange(path, systemFailure(cause).reason, cause);
+  }
+  if (bytes[0] === 0 || bytes[1] === 0) {
+    throw cannotChange(path, "it is in UTF-16 without a byte-order mark", undefined, "save it as UTF-8");
+  }
+  try {
+    return new TextDecoder(encodingOf(bytes), { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch (cause) {
+    throw cannotChange(path, whyNoText(bytes), cause, "save it as UTF-8");
+  }
+}
+
+function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
+  if (first === 0xff && second === 0xfe) return "utf-16le";
+  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
+}
+
+/** Encodes a text as the file is encoded now. A text from UTF-16 still begins with its byte-order mark. */
+async function encodeLike(path: string, text: string): Promise<Uint8Array> {
+  const encoding = text.startsWith("\uFEFF") && await mayExist(path) ? encodingOf(await Deno.readFile(path)) : "utf-8";
+  const bytes = Buffer.from(text, encoding === "utf-8" ? "utf8" : "utf16le");
+  return encoding === "utf-16be" ? bytes.swap16() : bytes;
+}
+
+/** Says why bytes are no text, with the line. */
+function whyNoText(bytes: Uint8Array): string {
+  try {
+    textOfFile(bytes);
+    return "it is not in UTF-8";
+  } catch (error) {
+    if (error instanceof TextFileError) return error.message.replace(/: save .*/, "");
+    throw error;
+  }
+}
+
+/** @param way what to do about it, besides using another file */
+export function cannotChange(path: string, reason: string, cause: unknown, way = "mend it"): CliError {
+  return failedError(`Cannot change the kubeconfig ${path}: ${reason}`, {
+    hint: `${way}, or set KUBECONFIG to another file`,
+    cause,
+  });
+}
+
+/** @throws CliError when {@linkcode writeKubeconfigText} would fail for lack of rights or a place */
+export async function requireWritable(path: string): Promise<void> {
+  const target = await realPath(path);
+  try {
+    if (await mayExist(target)) {
+      (await Deno.open(target, { write: true })).close();
+      return;
+    }
+    await makeCallersDirectory(dirname(target));
+    const probe = await Deno.makeTempFile({ dir: dirname(target), prefix: ".sauropod-" });
+    await Deno.remove(probe);
+  } catch (cause) {
+    throw cannotChange(path, systemFailure(cause).reason, cause, "make it writable");
+  }
+}
+
+/**
+ * Replaces the file's text at once where possible, so that a full disk or a crash leaves the old one whole. Symbolic
+ * links, the owner and the permissions stay; a file with several names, or one that is mounted alone, is written in place.
+ */
+export async function writeKubeconfigText(path: string, text: string): Promise<void> {
+  const target = await realPath(path);
+  const info = await Deno.stat(target).catch(() => null);
+  await makeCallersDirectory(dirname(target));
+  const temporary = `${target}.${crypto.randomUUID().slice(0, 8)}.tmp`;
+  const mode = info === null || info.mode === null ? 0o600 : info.mode & 0o7777;
+  try {
+    const bytes = await encodeLike(target, text);
+    try {
+      await Deno.writeFile(temporary, bytes, { mode: 0o600, createNew: true });
+      await (info === null ? giveToCaller(temporary) : keepOwner(temporary, info));
+      await Deno.chmod(temporary, mode);
+      if (info !== null && (info.nlink ?? 1) > 1) {
+        throw new Error("the file has other names, which must show the change");
+      }
+      await Deno.rename(temporary, target);
+    } catch (error) {
+      await Deno.remove(temporary).catch(() => {});
+      // A file that does not exist yet, or that does not fit on the disk, must not be written in place either.
+      if (info === null || isFull(error)) throw error;
+      await Deno.writeFile(target, bytes, { create: false });
+    }
+  } catch (cause) {
+    throw cannotChange(path, systemFailure(cause).reason, cause, "make it writable");
+  }
+}
+
+async function keepOwner(path: string, { uid, gid }: Deno.FileInfo): Promise<void> {
+  const own = await Deno.stat(path);
+  if (own.uid !== uid || own.gid !== gid) await Deno.chown(path, uid, gid);
+}
+
+function isFull(error: unknown): boolean {
+  return error instanceof Error && /No space left|quota exceeded/i.test(error.message);
+}
+
+/** Where the path leads, also when a symbolic link's target is yet to be made. */
+export async function realPath(path: string): Promise<string> {
+  let at = resolve(path);
+  for (let links = 0; links < 40; links++) {
+    const target = await Deno.readLink(at).catch(() => null);
+    if (target === null) return at;
+    at = resolve(dirname(at), target);
+  }
+  return at;
+}

@@ -1,0 +1,240 @@
+import { createPrivateKey } from "node:crypto";
+import { stringify } from "yaml";
+import { type KubeContext, mergeContext } from "../../../client/mod.ts";
+import { CliError, failedError, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { dataDirectory, layout, readSpec } from "../../directory/mod.ts";
+import { addContext, currentOf, entriesNamed, holdsNothing, takeContext, type Undo } from "./context_text.ts";
+import {
+  callersKubeconfig,
+  cannotChange,
+  kubeconfigPaths,
+  pathForNew,
+  readKubeconfig,
+  realPath,
+  requireWritable,
+  writeKubeconfigText,
+} from "./files.ts";
+import { withKubeconfigLock } from "./lock.ts";
+import { type EntryOwner, ownerOfEntries } from "./ownership.ts";
+import { readTextMap, YamlTextError } from "./splice.ts";
+import { balancerUrl, type ClusterSpec } from "../../model/mod.ts";
+
+export function contextName({ name, kindName }: Pick<ClusterSpec, "name" | "kindName">): string {
+  return kindName === undefined ? `sauropod-${name}` : `kind-${kindName}`;
+}
+
+/** Also of a cluster that is not made yet, or whose spec is damaged. */
+export async function contextNameOf(name: string): Promise<string> {
+  return contextName(await readSpec(name).catch(() => null) ?? { name });
+}
+
+/** As kubectl finds it: the first file that names one decides. "" for none. */
+export async function currentContext(): Promise<string> {
+  for (const path of kubeconfigPaths()) {
+    const current = await readKubeconfig(path).then((text) => currentOf(readTextMap(text ?? "").value)).catch(() => "");
+    if (current !== "") return current;
+  }
+  return "";
+}
+
+async function contextOf(spec: ClusterSpec): Promise<KubeContext> {
+  const read = (file: string) => Deno.readTextFile(`${dataDirectory(spec.name)}/${layout.pki}/${file}`);
+  return {
+    name: contextName(spec),
+    server: balancerUrl(spec),
+    ca: await read("ca.crt"),
+    cert: await read("admin.crt"),
+    key: asSec1(await read("admin.key")),
+  };
+}
+
+/** The form in which kubeadm and kind write keys: some clients read no other, as fabric8's for Java does. */
+function asSec1(pem: string): string {
+  return createPrivateKey(pem).export({ type: "sec1", format: "pem" }).toString();
+}
+
+/** A kubeconfig of this cluster alone. @param server its URL for whoever is to have it */
+export async function kubeconfigText(spec: ClusterSpec, server = balancerUrl(spec)): Promise<string> {
+  return stringify(mergeContext(null, { ...await contextOf(spec), server }), { lineWidth: 0 });
+}
+
+/** Writes the cluster's own file and, with `merge`, its context, made current, into the user's kubeconfig. */
+export async function writeKubeconfig(
+  spec: ClusterSpec,
+  options: { readonly merge: boolean; readonly server?: string },
+): Promise<void> {
+  await writeTextAtomic(`${dataDirectory(spec.name)}/${layout.kubeconfig}`, await kubeconfigText(spec));
+  if (!options.merge) return;
+  const paths = kubeconfigPaths();
+  const path = await pathForNew(paths);
+  if (path === undefined) return;
+  const context = { ...await contextOf(spec), server: options.server ?? balancerUrl(spec) };
+  await requireNoForeignEntries(spec.name, context.name);
+  // One file alone has it: kubectl reads the first that does.
+  for (const other of paths) if (other !== path) await takeFrom(other, spec.name).catch(() => {});
+  await mergeInto(path, context, spec.name, layout.kubeconfigUndo);
+  // Both: `kubectl` and `sudo kubectl` read different files.
+  const callers = callersKubeconfig();
+  if (callers !== undefined) await mergeInto(callers, context, spec.name, layout.callersKubeconfigUndo);
+}
+
+async function mergeInto(path: string, context: KubeContext, name: string, recordFile: string): Promise<void> {
+  await withKubeconfigLock(path, async () => {
+    const { text, without, isOurs } = await look(path, name);
+    // The user may have chosen a namespace since the last start.
+    const isOwn = await ownerIn(path, name, context.name) === "this cluster";
+    const namespace = isOwn ? entriesNamed(text ?? "", context.name).context?.["namespace"] : undefined;
+    const added = change(
+      path,
+      () => addContext(without, { ...context, ...typeof namespace === "string" && { namespace } }),
+    );
+    const record: Merged = { path: await realPath(path), isOurs: isOurs || text === null, undo: added.undo };
+    await writeTextAtomic(`${dataDirectory(name)}/${recordFile}`, JSON.stringify(record));
+    if (added.text !== text) await writeKubeconfigText(path, added.text);
+  });
+}
+
+/**
+ * To be asked before a cluster is made or started. @param spec null: not made yet
+ * @param kindName of a cluster that is not made yet
+ * @throws CliError when {@linkcode writeKubeconfig} could not merge the cluster's context
+ */
+export async function requireMergeable(name: string, spec: ClusterSpec | null, kindName?: string): Promise<void> {
+  const newName = kindName === undefined ? await contextNameOf(name) : contextName({ name, kindName });
+  const context = spec === null ? { name: newName, server: "", ca: "", cert: "", key: "" } : await contextOf(spec);
+  await requireNoForeignEntries(name, context.name);
+  for (const path of [await pathForNew(kubeconfigPaths()), callersKubeconfig()]) {
+    if (path === undefined) continue;
+    const { text, without } = await look(path, name, context.name);
+    const added = change(path, () => addContext(without, context));
+    if (added.text !== text) await requireWritable(path);
+  }
+}
+
+/**
+ * Puts renewed certificates in the place of the old ones, in the cluster's own kubeconfig and in the one that has its
+ * context. Nothing else changes, not even which context is current. @param directory of the cluster's data
+ */
+export async function renewInKubeconfigs(directory: string, renewed: ReadonlyMap<string, string>): Promise<void> {
+  const records = await readRecords(directory);
+  const renew = (text: string) => {
+    for (const [before, after] of renewed) text = text.replaceAll(btoa(before), btoa(after));
+    return text;
+  };
+  for (const path of [...recordFiles, layout.kubeconfig].map((file) => `${directory}/${file}`)) {
+    const text = await readTextIfPresent(path);
+    if (text !== null) await writeTextAtomic(path, renew(text));
+  }
+  for (const { path } of records) {
+    await withKubeconfigLock(path, async () => {
+      const text = await readKubeconfig(path);
+      if (text !== null && renew(text) !== text) await writeKubeconfigText(path, renew(text));
+    });
+  }
+}
+
+/**
+ * Takes the context out of the user's kubeconfigs again; a file made for it alone goes with it. Idempotent.
+ * @returns a sentence for each file that could not be changed: a cluster must not stay for the sake of its context
+ */
+export async function removeKubeconfig(name: string): Promise<string[]> {
+  const problems: string[] = [];
+  const merged = (await readRecords(dataDirectory(name))).map(({ path }) => path);
+  for (const path of new Set([...kubeconfigPaths(), ...merged])) {
+    try {
+      const owner = await ownerIn(path, name, await contextNameOf(name));
+      // The user may have deleted some of the entries that were merged into this file, or all but `current-context`.
+      const isLeftOver = ["unknown", "none"].includes(owner) && merged.includes(await realPath(path));
+      if (owner === "this cluster" || isLeftOver) await takeFrom(path, name);
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+      // For an unreadable file, only the record tells whether the context was ever in it.
+      const isReadable = await readKubeconfig(path).then(() => true, () => false);
+      if (!isReadable && !merged.includes(await realPath(path))) continue;
+      problems.push(`${error.message}. It may still name the context ${await contextNameOf(name)}`);
+    }
+  }
+  return problems;
+}
+
+/** @param name of the cluster @throws CliError if the file cannot be read */
+async function ownerIn(path: string, name: string, context: string): Promise<EntryOwner> {
+  const text = await readKubeconfig(path);
+  if (text === null || !text.includes(context)) return "none";
+  const ownCa = await readTextIfPresent(`${dataDirectory(name)}/${layout.pki}/ca.crt`);
+  return change(path, () => ownerOfEntries(text, context, ownCa));
+}
+
+/**
+ * Another program's entry may hold the only copy of its credentials. In any file of `KUBECONFIG` it would also hide ours,
+ * or be hidden by it. The context of another home's cluster is taken over: that cluster's `start` writes it again.
+ */
+async function requireNoForeignEntries(name: string, context: string): Promise<void> {
+  for (const path of [...kubeconfigPaths(), callersKubeconfig()]) {
+    // A file that cannot be read is never changed.
+    if (path === undefined || await ownerIn(path, name, context).catch(() => "none") !== "another program") continue;
+    throw failedError(`The kubeconfig ${path} has an entry named ${context} that Sauropod did not write`, {
+      hint: "choose another --name, or set KUBECONFIG to another file; if that cluster is gone: " +
+        ["context", "cluster", "user"].map((kind) => `kubectl config delete-${kind} ${context}`).join("; "),
+    });
+  }
+}
+
+async function takeFrom(path: string, name: string): Promise<void> {
+  // Looked at first without the lock: what never had the context is not touched at all.
+  if (!(await readKubeconfig(path))?.includes(await contextNameOf(name))) return;
+  await withKubeconfigLock(path, async () => {
+    const { text, without, isOurs } = await look(path, name);
+    if (without === null || without === text) return;
+    if (isOurs && change(path, () => holdsNothing(without))) await Deno.remove(await realPath(path));
+    else await writeKubeconfigText(path, without);
+  });
+}
+
+/** The record of the last merge, which is kept in the cluster's directory. */
+interface Merged {
+  readonly path: string;
+  /** The file was made for the cluster's context. */
+  readonly isOurs: boolean;
+  readonly undo: Undo;
+}
+
+const recordFiles = [layout.kubeconfigUndo, layout.callersKubeconfigUndo];
+
+/** @param directory of the cluster's data */
+async function readRecords(directory: string): Promise<Merged[]> {
+  const texts = await Promise.all(recordFiles.map((file) => readTextIfPresent(`${directory}/${file}`)));
+  return texts.flatMap((text) => parseRecord(text) ?? []);
+}
+
+function parseRecord(text: string | null): Merged | null {
+  try {
+    return text === null ? null : JSON.parse(text) as Merged; // written above, in one piece
+  } catch {
+    return null;
+  }
+}
+
+/** A kubeconfig as it is and as it would be without the cluster's context. */
+async function look(
+  path: string,
+  name: string,
+  given?: string,
+): Promise<{ text: string | null; without: string | null; isOurs: boolean }> {
+  const text = await readKubeconfig(path);
+  const real = await realPath(path);
+  const merged = (await readRecords(dataDirectory(name))).find((record) => record.path === real);
+  if (text === null) return { text, without: null, isOurs: true };
+  const context = given ?? await contextNameOf(name);
+  const without = change(path, () => takeContext(text, context, merged?.undo ?? null));
+  return { text, without, isOurs: merged?.isOurs ?? false };
+}
+
+function change<T>(path: string, body: () => T): T {
+  try {
+    return body();
+  } catch (cause) {
+    if (cause instanceof YamlTextError) throw cannotChange(path, cause.message, cause);
+    throw cause;
+  }
+}

@@ -1,0 +1,40 @@
+/** Tells whose the entries of a name in a kubeconfig are. Names prove nothing: the real kind writes `kind-NAME` too. */
+import { X509Certificate } from "node:crypto";
+import { text } from "../../../base/json.ts";
+import { entriesNamed } from "./context_text.ts";
+
+export type EntryOwner =
+  | "none"
+  | "this cluster"
+  /** Another cluster of Sauropod: one of another home, or one that has been deleted or replaced. */
+  | "another cluster"
+  | "another program"
+  /** There is only a context, for a cluster and a user of the same name that this file does not have. */
+  | "unknown";
+
+/** Every release has named its clusters' CAs in this way. */
+const ownIssuer = /^CN=sauropod-.+-ca$/;
+
+/** @param ownCa the cluster's CA certificate, or null before it has one @throws YamlTextError */
+export function ownerOfEntries(kubeconfig: string, name: string, ownCa: string | null): EntryOwner {
+  const { cluster, context, user } = entriesNamed(kubeconfig, name);
+  if (context !== undefined && context["cluster"] !== name) return "another program";
+  if (cluster === undefined && user === undefined) {
+    return context === undefined ? "none" : context["user"] === name ? "unknown" : "another program";
+  }
+  const ca = text(cluster?.["certificate-authority-data"]);
+  if (ownCa !== null && ca === btoa(ownCa)) return "this cluster";
+  // `kubectl config set-cluster --insecure-skip-tls-verify` removes the CA, and leaves the user's certificate.
+  const certificate = parseCertificate(ca || text(user?.["client-certificate-data"]));
+  if (certificate === null || !ownIssuer.test(certificate.issuer)) return "another program";
+  const own = ownCa === null ? null : parseCertificate(btoa(ownCa));
+  return own !== null && certificate.verify(own.publicKey) ? "this cluster" : "another cluster";
+}
+
+function parseCertificate(base64: string): X509Certificate | null {
+  try {
+    return new X509Certificate(atob(base64));
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * The supervisor's part in a federation on one machine: it admits the other members' pods, and in a rootless cluster also
+ * routes to them (docs/adr/0057-links-between-clusters.md). What it has made stays while it, or the hub, is down.
+ */
+import { Mutex } from "../../../platform/async/mod.ts";
+import type { Platform, Timer } from "../../../platform/mod.ts";
+import { dataDirectory, layout } from "../../directory/mod.ts";
+import { entriesOf, identify, killAlone, recordProcess, runningProcess, writeTextAtomic } from "../../system/mod.ts";
+import { clusterCidr, type ClusterSpec, isRootless, workerOf, workersOf } from "../../model/mod.ts";
+import { findLinkedClusters } from "./linked_clusters.ts";
+import { clusterNetworkOf, createNetworkLauncher, readLinkedRanges } from "./pod_network.ts";
+
+/** How often a cluster that has links looks whether the other members and their hub still exist. */
+const recheckMs = 5_000;
+const restartMs = 200;
+const socketName = "frames.sock";
+
+export class ClusterLinks {
+  readonly #readSpec: () => ClusterSpec;
+  readonly #platform: Platform;
+  readonly #mutex = new Mutex();
+  #timer: Timer | null = null;
+
+  constructor(readSpec: () => ClusterSpec, platform: Platform) {
+    this.#readSpec = readSpec;
+    this.#platform = platform;
+  }
+
+  reconcileAfter(delayMs: number): void {
+    this.#timer?.cancel();
+    this.#timer = this.#platform.timers.schedule(delayMs, () => {
+      this.reconcile().catch((error) => {
+        this.#platform.log.error("cannot connect to the federation's other members", { error: String(error) });
+      });
+    });
+  }
+
+  reconcile(): Promise<void> {
+    return this.#mutex.run(async () => {
+      this.reconcileAfter(recheckMs);
+      const spec = this.#readSpec();
+      const [others, before] = await Promise.all([findLinkedClusters(spec), readLinkedRanges(spec)]);
+      if (others.length === 0 && before.length === 0) return this.#timer?.cancel();
+      const ranges = others.map(clusterCidr);
+      const directory = dataDirectory(spec.name);
+      if (isRootless(spec)) await this.#route(spec, others, before.filter((each) => !ranges.includes(each)));
+      if (String(ranges) === String(before)) return;
+      // The kubelets read this whenever they renew the rules, and the proxies every second.
+      await writeTextAtomic(`${directory}/${layout.linkedClusters}`, JSON.stringify(ranges));
+      await (await clusterNetworkOf(spec, `${directory}/${layout.links}/launcher`, this.#platform))?.setUp();
+      this.#platform.log.info("pods are connected to other clusters", {
+        clusters: String(others.map(({ name }) => name)),
+      });
+    });
+  }
+
+  async #route(spec: ClusterSpec, others: readonly ClusterSpec[], formerRanges: readonly string[]): Promise<void> {
+    const { createClusterLink } = await import("../../../containers/mod.ts");
+    const directory = `${dataDirectory(spec.name)}/${layout.links}`;
+    const launcher = await createNetworkLauncher(`${directory}/launcher`, this.#platform);
+    const { address } = workersOf(spec)[0] ?? workerOf(spec, 1);
+    for (const entry of await entriesOf(directory) ?? []) {
+      if (entry === "launcher" || others.some((other) => relayName(other) === entry)) continue;
+      const relay = await runningProcess(`${directory}/${entry}/pid`);
+      if (relay !== null) await killAlone(relay, recheckMs);
+      await this.#platform.disk.remove(`${directory}/${entry}`, { recursive: true });
+    }
+    for (const range of formerRanges) await launcher.changeNetwork(createClusterLink(address, range).tearDown);
+    for (const other of others) {
+      const own = `${directory}/${relayName(other)}`;
+      if (await runningProcess(`${own}/pid`) !== null) continue;
+      const link = createClusterLink(address, clusterCidr(other));
+      await launcher.changeNetwork(link.setUp);
+      const { pid, ended } = await launcher.startFrameRelay({
+        directory: own,
+        linkIndex: link.relayIndex,
+        socket: socketName,
+        // Relative, because the path of a socket holds 107 bytes.
+        peerSocket: `../../../../${other.name}/${layout.links}/${relayName(spec)}/${socketName}`,
+        marks: { SAUROPOD_CONTAINER_OF: dataDirectory(spec.name) },
+      });
+      await recordProcess(`${own}/pid`, identify(pid));
+      void ended.then(() => this.reconcileAfter(restartMs));
+    }
+  }
+}
+
+/** Returns the directory name of the relay that leads to this cluster. A cluster that is created again gets another. */
+function relayName({ clusterId }: ClusterSpec): string {
+  return clusterId.slice(0, 8);
+}

@@ -1,0 +1,124 @@
+/**
+ * This module is the network side of a federation's hub: it serves the hub's load balancers, and tells local members of
+ * one another.
+ */
+import { hasCondition } from "../../../api/conditions.ts";
+import { equalJson } from "../../../api/json_value.ts";
+import { isDeleted } from "../../../api/meta.ts";
+import { createInformer, createWorkQueue, type RestClient, runWorkers } from "../../../client/mod.ts";
+import { type Cluster, clusters } from "../../../federation/mod.ts";
+import { type Component, NetworkError, parseAddress, type Platform, type Streams } from "../../../platform/mod.ts";
+import { inRanges, startProxy } from "../../../proxy/mod.ts";
+import { layout } from "../../directory/mod.ts";
+import { writeTextAtomic } from "../../system/mod.ts";
+import { balancerUrl, clusterCidr, type ClusterSpec, isRootless, runtimeOf, simulatedRange } from "../../model/mod.ts";
+import { dialPod } from "../rootless/mod.ts";
+import { callControl } from "../supervisor/mod.ts";
+import { type LocalMember, readLocalMembers, readLocalSpecs } from "./linked_clusters.ts";
+
+const responseMs = 10_000;
+
+/** Runs that for as long as `component` does. The working directory must be the hub's. */
+export function withHubNetwork(
+  component: Component,
+  hub: ClusterSpec,
+  client: RestClient,
+  platform: Platform,
+): Component {
+  const { network, log } = platform;
+  const informer = createInformer<Cluster>(client, clusters, {}, platform);
+  const queue = createWorkQueue<"members">(platform, { maxDelayMs: responseMs });
+  /** The names of the rootless members, by the range of their pods. */
+  const rootless = new Map<string, string>();
+  /** Whether a loopback address belongs to a member whose workers simulate their pods. */
+  let isSimulated = inRanges([]);
+  let proxy: Component | null = null;
+  let isStopped = false;
+  /** Null until this process has told the members once. */
+  let announced: readonly LocalMember[] | null = null;
+
+  async function reconcile(): Promise<void> {
+    if (isStopped) return;
+    const registered = informer.list().filter((cluster) => !isDeleted(cluster));
+    const [specs, before] = await Promise.all([readLocalSpecs(), readLocalMembers(hub.name)]);
+    const local = registered.flatMap((cluster) => specAt(cluster, specs) ?? []);
+    for (const spec of local.filter(isRootless)) rootless.set(clusterCidr(spec), spec.name);
+    isSimulated = inRanges(
+      local.filter((spec) => runtimeOf(spec).images === "none").map(({ slice }) => `127.${slice}.0.0/16`),
+    );
+    if (!isStopped) {
+      proxy ??= startProxy({ nodeName: "", ...simulatedRange(hub), timers: {} }, {
+        ...platform,
+        client,
+        network: { ...network, streams },
+      });
+    }
+    const members = localMembersOf(registered, specs, before);
+    if (equalJson(members, announced)) return;
+    await writeTextAtomic(layout.localMembers, JSON.stringify(members));
+    await Promise.all([...new Set([...before, ...members].map(({ name }) => name))].map(announce));
+    announced = members;
+  }
+
+  /** A member that does not run reads the list when it starts. */
+  async function announce(name: string): Promise<void> {
+    await callControl(network, `unix:../${name}/${layout.control}`, { op: "relink" }, AbortSignal.timeout(responseMs))
+      .catch((error) => log.warn("a member's supervisor does not answer", { cluster: name, error: String(error) }));
+  }
+
+  const streams: Streams = {
+    listen: (address, options, accept) => network.streams.listen(address, options, accept),
+    dial(address, options) {
+      const at = parseAddress(address);
+      if (at.kind === "tcp" && isSimulated(at.host)) {
+        return Promise.reject(new NetworkError(`${at.host} is the address of a simulated pod`, { notSent: true }));
+      }
+      const member = at.kind === "tcp" ? [...rootless].find(([range]) => inRanges([range])(at.host)) : undefined;
+      if (member === undefined || at.kind !== "tcp") return network.streams.dial(address, options);
+      return dialPod(`../${member[1]}/${layout.podsSocket}`, at, network.streams, options?.signal);
+    },
+  };
+
+  void informer.synced.then(() => {
+    const changed = () => queue.add("members");
+    const essence = (cluster: Readonly<Cluster>) => [cluster.spec, isDeleted(cluster), hasCondition(cluster, "Ready")];
+    informer.subscribe({
+      added: changed,
+      deleted: changed,
+      updated: (old, cluster) => equalJson(essence(old), essence(cluster)) || changed(),
+    });
+    changed();
+  });
+  informer.start();
+  void runWorkers(queue, 1, reconcile, log);
+  return {
+    ready: component.ready,
+    async stop() {
+      isStopped = true;
+      informer.stop();
+      queue.shutdown();
+      await Promise.all([proxy?.stop(), component.stop()]);
+    },
+  };
+}
+
+function specAt({ spec }: Readonly<Cluster>, specs: readonly ClusterSpec[]): ClusterSpec | undefined {
+  return specs.find((each) => balancerUrl(each) === spec.apiEndpoint);
+}
+
+/**
+ * A Cluster is a local one if it has that one's address and is Ready, which proves that the hub has its credentials. It
+ * stays so while it is not Ready, since its pods may still run.
+ */
+export function localMembersOf(
+  registered: readonly Readonly<Cluster>[],
+  specs: readonly ClusterSpec[],
+  before: readonly LocalMember[],
+): LocalMember[] {
+  return registered.flatMap((cluster) => {
+    const member = cluster.metadata?.name ?? "";
+    if (!hasCondition(cluster, "Ready")) return before.filter((each) => each.member === member);
+    const spec = specAt(cluster, specs);
+    return spec === undefined ? [] : [{ member, name: spec.name, clusterId: spec.clusterId }];
+  });
+}

@@ -1,0 +1,53 @@
+/** This module finds the clusters of this home that may reach one another's pods: the members of one hub. */
+import { items, record, text, tryParseJson } from "../../../base/json.ts";
+import { clusterNames, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
+import { readTextIfPresent } from "../../system/mod.ts";
+import { clusterCidr, type ClusterSpec, hasOwnPodNetwork, isRootless, serviceCidr } from "../../model/mod.ts";
+import { overlap } from "./ranges.ts";
+
+/** An entry of `layout.localMembers`. The id keeps a later cluster of the same name from inheriting its access. */
+export interface LocalMember {
+  /** The name of its Cluster object. */
+  readonly member: string;
+  readonly name: string;
+  readonly clusterId: string;
+}
+
+export async function readLocalMembers(hub: string): Promise<LocalMember[]> {
+  const content = await readTextIfPresent(`${dataDirectory(hub)}/${layout.localMembers}`);
+  return items(tryParseJson(content ?? "[]")).map(record)
+    .map(({ member, name, clusterId }) => ({ member: text(member), name: text(name), clusterId: text(clusterId) }));
+}
+
+/** The specs of this home that can be read. */
+export async function readLocalSpecs(): Promise<ClusterSpec[]> {
+  const specs = await Promise.all((await clusterNames()).map((name) => readSpec(name).catch(() => null)));
+  return specs.filter((spec) => spec !== null);
+}
+
+export async function findLinkedClusters(own: ClusterSpec): Promise<ClusterSpec[]> {
+  if (!hasOwnPodNetwork(own)) return [];
+  const specs = await readLocalSpecs();
+  return linkedClusters(own, specs, await Promise.all(specs.map(({ name }) => readLocalMembers(name))));
+}
+
+/** @param federations the members of each hub */
+export function linkedClusters(
+  own: ClusterSpec,
+  specs: readonly ClusterSpec[],
+  federations: readonly (readonly LocalMember[])[],
+): ClusterSpec[] {
+  const has = (members: readonly LocalMember[], spec: ClusterSpec) =>
+    members.some(({ name, clusterId }) => name === spec.name && clusterId === spec.clusterId);
+  const fellows = specs.filter((spec) =>
+    spec.name !== own.name && federations.some((members) => has(members, own) && has(members, spec))
+  );
+  // Rootless clusters may have any range. One that two of them share cannot be routed to either.
+  const isAmbiguous = (spec: ClusterSpec) => [own, ...fellows].some((other) => other !== spec && collide(spec, other));
+  return fellows.filter((spec) => hasOwnPodNetwork(spec) && isRootless(spec) === isRootless(own) && !isAmbiguous(spec));
+}
+
+function collide(a: ClusterSpec, b: ClusterSpec): boolean {
+  return overlap(clusterCidr(a), clusterCidr(b)) || overlap(clusterCidr(a), serviceCidr(b)) ||
+    overlap(serviceCidr(a), clusterCidr(b));
+}

@@ -1,0 +1,123 @@
+/** The address ranges of pods and Services: `--pod-cidr` and `--service-cidr`, or ranges that the host does not route. */
+import { cidrText, containsIp, masked, parseCidr } from "../../../base/ip.ts";
+import { failedError, usageError } from "../../system/mod.ts";
+import { clusterCidr, type ClusterSpec, isRootless, serviceCidr } from "../../model/mod.ts";
+
+export type Ranges = Pick<ClusterSpec, "podCidr" | "serviceCidr">;
+
+export interface RangeRequest {
+  readonly podCidr?: string | undefined;
+  readonly serviceCidr?: string | undefined;
+}
+
+/** For a host that routes all of 10.0.0.0/8, as company VPNs do. Docker fills 172.16.0.0/12 from below. */
+const sparePodCidrs = ["172.30", "172.29", "172.28", "172.27", "172.26", "172.25", "198.18", "198.19"]
+  .map((prefix) => `${prefix}.0.0/16`);
+
+const reserved: Readonly<Record<string, string>> = {
+  "0.0.0.0/8": "no host can have",
+  "100.64.0.0/10": "simulated pods have",
+  "127.0.0.0/8": "is the loopback",
+  "169.254.0.0/16": "is link-local",
+  "224.0.0.0/3": "is for multicast",
+};
+
+/** Returns only the range fields, and only those that are set. */
+export function rangesOf({ podCidr, serviceCidr }: Ranges): Ranges {
+  return { ...podCidr === undefined ? {} : { podCidr }, ...serviceCidr === undefined ? {} : { serviceCidr } };
+}
+
+export function overlap(a: string, b: string): boolean {
+  const [one, other] = [parseCidr(a), parseCidr(b)];
+  if (one === undefined || other === undefined) return false;
+  return containsIp(one, other.address) || containsIp(other, one.address);
+}
+
+function bitsOf(cidr: string): number {
+  return Number(cidr.split("/")[1]);
+}
+
+/** @throws CliError for a range that no cluster can have */
+export function checkRanges({ podCidr, serviceCidr }: RangeRequest): void {
+  if (podCidr !== undefined) checkRange("--pod-cidr", podCidr, [16, 16], "10.244.0.0/16");
+  if (serviceCidr !== undefined) checkRange("--service-cidr", serviceCidr, [12, 27], "10.96.0.0/16");
+  if (podCidr === undefined || serviceCidr === undefined || !overlap(podCidr, serviceCidr)) return;
+  throw usageError(`--service-cidr ${serviceCidr} overlaps --pod-cidr ${podCidr}`, {
+    hint: "without --service-cidr, Services take the last /20 of the pods' range",
+  });
+}
+
+function checkRange(flag: string, text: string, [least, most]: readonly [number, number], example: string): void {
+  const invalid = (reason: string) => usageError(`Invalid ${flag} ${text}: ${reason}`, { hint: `such as ${example}` });
+  const range = text.includes(":") ? undefined : parseCidr(text);
+  if (range === undefined) throw invalid("it is not one IPv4 range");
+  if (range.prefix < least || range.prefix > most) {
+    throw invalid(least === most ? `it must be a /${least}` : `it must be from a /${least} to a /${most}`);
+  }
+  if (cidrText(masked(range)) !== text) throw invalid(`its range is written ${cidrText(masked(range))}`);
+  const clash = Object.entries(reserved).find(([each]) => overlap(each, text));
+  if (clash !== undefined) throw invalid(`it overlaps ${clash[0]}, which ${clash[1]}`);
+}
+
+export interface RangePlan {
+  /** Returns why a new cluster cannot have this slice, or null if it can. */
+  otherUse(slice: number): string | null;
+  /** Returns the spec's ranges for the slice that was claimed. */
+  rangesFor(slice: number): Ranges;
+}
+
+export interface HostRanges {
+  /** Ranges that the host routes, or that other clusters have. */
+  readonly used: readonly string[];
+  /** The slices that may be claimed. */
+  readonly slices: readonly number[];
+  /** A rootless cluster changes no route of the host, so any range works, at the price of hiding it from pods. */
+  readonly isRootless: boolean;
+}
+
+/** @throws CliError when root's cluster would take addresses that the host uses */
+export function planRanges(request: RangeRequest, { used, slices, isRootless }: HostRanges): RangePlan {
+  for (const [flag, wanted] of [["--pod-cidr", request.podCidr], ["--service-cidr", request.serviceCidr]]) {
+    if (wanted === undefined || isRootless) continue;
+    // A broader route, such as a VPN's, yields to the cluster's, and its user has chosen so.
+    const clash = used.find((each) => overlap(each, wanted) && bitsOf(each) >= bitsOf(wanted));
+    if (clash === undefined) continue;
+    throw failedError(`${flag} ${wanted} overlaps ${clash}, which this machine uses`, {
+      hint: "ip route show table all says for what",
+    });
+  }
+  const services = request.serviceCidr === undefined ? {} : { serviceCidr: request.serviceCidr };
+  const fixed = (podCidrOf: (slice: number) => string | undefined): RangePlan => ({
+    otherUse: () => null,
+    rangesFor: (slice) => ({ podCidr: podCidrOf(slice) ?? "", ...services }),
+  });
+  if (request.podCidr !== undefined) return fixed(() => request.podCidr);
+  const avoiding = (ranges: readonly string[]): RangePlan => ({
+    otherUse: (slice) => ranges.find((each) => overlap(each, clusterCidr({ slice }))) ?? null,
+    rangesFor: () => services,
+  });
+  const taken = [...used, ...Object.values(services)];
+  if (slices.some((slice) => avoiding(taken).otherUse(slice) === null)) return avoiding(taken);
+  const spare = sparePodCidrs.filter((range) => !taken.some((each) => overlap(each, range)));
+  // The slice selects the range. It is unique on the machine, so clusters that are created at the same time differ.
+  if (spare.length > 0) return fixed((slice) => spare[(slice - (slices[0] ?? 0)) % spare.length]);
+  return avoiding(isRootless ? Object.values(services) : taken);
+}
+
+/** A sentence for each range of the host that the cluster's own addresses hide. */
+export function hiddenRanges(spec: ClusterSpec, routed: readonly string[]): string[] {
+  const own = [clusterCidr(spec), ...spec.serviceCidr === undefined ? [] : [spec.serviceCidr]];
+  const who = isRootless(spec) ? "Pods" : "Pods and this machine";
+  return own.flatMap((range) => {
+    // Root's cluster has routes of its own, none broader than its ranges.
+    const isForeign = (each: string) => isRootless(spec) || bitsOf(each) < bitsOf(range);
+    const other = routed.find((each) => overlap(each, range) && isForeign(each));
+    if (other === undefined) return [];
+    return `${who} reach no host of ${other} within the cluster's ${range}: --pod-cidr and --service-cidr choose others`;
+  });
+}
+
+/** Whether a host name is an address of the cluster's nodes, pods, Services or components. */
+export function isClusterAddress(spec: ClusterSpec, host: string): boolean {
+  return [clusterCidr(spec), serviceCidr(spec), `127.${spec.slice}.0.0/16`].some((each) => overlap(each, `${host}/32`));
+}

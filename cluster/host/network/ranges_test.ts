@@ -1,0 +1,72 @@
+import assert from "node:assert/strict";
+import {
+  dnsServiceAddress,
+  kubernetesServiceAddress,
+  nodeAddress,
+  nodeOfPod,
+  serviceCidr,
+} from "../../model/addresses.ts";
+import { checkRanges, hiddenRanges, isClusterAddress, planRanges } from "./ranges.ts";
+import { allSlices as slices } from "./slices.ts";
+import type { ClusterSpec } from "../../model/spec.ts";
+
+const spec: ClusterSpec = {
+  version: 1,
+  name: "demo",
+  clusterId: "1",
+  controlPlanes: 1,
+  workers: 1,
+  hollowNodes: 0,
+  runtime: "container",
+  timers: "fast",
+  slice: 64,
+  port: 1,
+};
+const everything = ["10.0.0.0/8", "172.16.0.0/12", "198.18.0.0/15"];
+
+Deno.test("checkRanges() takes kind's and kubeadm's ranges, and says what is wrong with others", () => {
+  checkRanges({ podCidr: "10.244.0.0/16", serviceCidr: "10.96.0.0/12" });
+  const wrong = {
+    "10.244.0.0": /not one IPv4 range/,
+    "fd00::/16": /not one IPv4 range/,
+    "10.244.0.0/16,fd00::/64": /not one IPv4 range/,
+    "10.244.0.0/24": /must be a \/16/,
+    "10.244.1.0/16": /written 10\.244\.0\.0\/16/,
+    "127.1.0.0/16": /loopback/,
+    "100.100.0.0/16": /simulated pods/,
+  };
+  for (const [podCidr, message] of Object.entries(wrong)) assert.throws(() => checkRanges({ podCidr }), message);
+  assert.throws(() => checkRanges({ serviceCidr: "10.96.0.0/29" }), /from a \/12 to a \/27/);
+  assert.throws(() => checkRanges({ podCidr: "10.100.0.0/16", serviceCidr: "10.96.0.0/12" }), /overlaps --pod-cidr/);
+});
+
+Deno.test("planRanges() avoids what the host routes, also all of 10.0.0.0/8", () => {
+  const plan = (used: string[], isRootless = false) => planRanges({}, { used, slices, isRootless });
+  assert.deepEqual([64, 65].map(plan(["10.64.3.0/24"]).otherUse), ["10.64.3.0/24", null]);
+  assert.deepEqual(plan(["10.64.3.0/24"]).rangesFor(65), {});
+  assert.deepEqual(plan(["10.0.0.0/8", "172.30.0.1/32"]).rangesFor(64), { podCidr: "172.29.0.0/16" });
+  assert.deepEqual([plan(everything).otherUse(64), plan(everything, true).otherUse(64)], ["10.0.0.0/8", null]);
+  const beside = planRanges({ serviceCidr: "10.64.0.0/12" }, { used: [], slices, isRootless: true });
+  assert.deepEqual([79, 80].map(beside.otherUse), ["10.64.0.0/12", null]);
+});
+
+Deno.test("planRanges() lets root's cluster take part of a VPN's range, but not the range of a LAN", () => {
+  const request = { podCidr: "192.168.0.0/16" };
+  const host = { used: ["192.168.1.0/24"], slices, isRootless: false };
+  assert.throws(() => planRanges(request, host), /overlaps 192\.168\.1\.0\/24/);
+  assert.deepEqual(planRanges(request, { ...host, isRootless: true }).rangesFor(64), request);
+  const part = { podCidr: "10.244.0.0/16" };
+  assert.deepEqual(planRanges(part, { ...host, used: everything }).rangesFor(64), part);
+  assert.match(hiddenRanges({ ...spec, ...part }, everything).join(), /no host of 10\.0\.0\.0\/8 within .* 10\.244/);
+  assert.deepEqual(hiddenRanges(spec, ["10.64.0.0/16", "10.64.1.1/32"]), [], "its own routes");
+});
+
+Deno.test("a cluster's addresses follow its ranges", () => {
+  const chosen = { ...spec, podCidr: "172.30.0.0/16" };
+  assert.deepEqual([nodeAddress(chosen, 0), serviceCidr(chosen)], ["172.30.1.1", "172.30.240.0/20"]);
+  assert.deepEqual(["172.30.2.9", "10.64.2.9"].map((each) => nodeOfPod(chosen, each)), ["worker-2", null]);
+  const small = { ...chosen, serviceCidr: "10.96.0.32/27" };
+  assert.deepEqual([kubernetesServiceAddress(small), dnsServiceAddress(small)], ["10.96.0.33", "10.96.0.42"]);
+  const hosts = ["172.30.1.1", "10.96.0.40", "127.64.0.10", "127.0.0.1", "10.64.1.1", "example.com", "[::1]"];
+  assert.deepEqual(hosts.filter((host) => isClusterAddress(small, host)), hosts.slice(0, 3));
+});

@@ -1,0 +1,64 @@
+import { failedError } from "../../system/mod.ts";
+import { changeSpec, dataDirectory } from "../../directory/mod.ts";
+import { type ClusterSpec, processesOf } from "../../model/mod.ts";
+
+const portMax = 65_535;
+
+/**
+ * Returns the spec to start a stopped cluster with. If another program has taken the API's port meanwhile, it has the
+ * next free one, which users find through the kubeconfig.
+ * @throws CliError for an address that cannot be given up
+ */
+export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
+  for (const { name, address } of processesOf(spec)) {
+    const [, hostname, port] = /^https?:\/\/([\d.]+):(\d+)$/.exec(address) ?? [];
+    if (hostname === undefined || port === undefined || Number(port) === spec.port || isFree(hostname, Number(port))) {
+      continue;
+    }
+    throw failedError(`Cannot start ${name}: another program listens at ${hostname}:${port}`, {
+      hint: `ss -ltnp 'sport = :${port}' shows which; Kubernetes's own programs do on all addresses`,
+    });
+  }
+  if (spec.listen !== undefined && !isFree(spec.listen, spec.port)) {
+    // Machines that have joined know no other.
+    throw failedError(`Another program listens at ${spec.listen}:${spec.port}, the API's address`, {
+      hint: `ss -ltnp 'sport = :${spec.port}' shows which; end it first`,
+    });
+  }
+  if (isFree("127.0.0.1", spec.port)) return spec;
+  let port = spec.port + 1;
+  while (port <= portMax && !isFree("127.0.0.1", port)) port++;
+  if (port > portMax) throw failedError(`Every port of 127.0.0.1 from ${spec.port} on is in use`);
+  return await changeSpec(dataDirectory(spec.name), (current) => ({ ...current, port }));
+}
+
+/** @throws CliError on systems whose loopback has one address, such as macOS: every component has one of its own */
+export function requireLoopback(hostname: string): void {
+  try {
+    Deno.listen({ hostname, port: 0 }).close();
+  } catch (cause) {
+    throw failedError(`This machine does not answer at ${hostname}, and a cluster needs all of 127.0.0.0/8`, {
+      hint: Deno.build.os === "linux"
+        ? "ip link set lo up; ip address add 127.0.0.1/8 dev lo"
+        : "use a virtual machine with Linux; Cluster.sim() needs no address",
+      cause,
+    });
+  }
+}
+
+/** Whether one could listen there. An address that this machine does not have yet is nobody's. */
+export function isFree(hostname: string, port: number): boolean {
+  try {
+    Deno.listen({ hostname, port }).close();
+    return true;
+  } catch (error) {
+    return !(error instanceof Deno.errors.AddrInUse);
+  }
+}
+
+/** The addresses at which other machines may reach this one. The bridges of pods are not among them. */
+export function addressesForOthers(): string[] {
+  return Deno.networkInterfaces()
+    .filter(({ family, address, name }) => family === "IPv4" && !address.startsWith("127.") && !name.startsWith("sp-"))
+    .map((each) => each.address);
+}

@@ -1,0 +1,35 @@
+/** Whether this machine can hold the API's virtual IP. `machines/virtual_ip.ts` holds it. */
+import { isIpv4 } from "../../../api/names.ts";
+import { isHostOf, parseCidr } from "../../../base/ip.ts";
+
+const probeMs = 1_000;
+
+export function linkWith(address: string, links = Deno.networkInterfaces()): Deno.NetworkInterfaceInfo | undefined {
+  return links.find((each) => each.address === address);
+}
+
+/** Why the machine at `listen` cannot hold it; null if it can. */
+export function whyNotHoldable(virtualIp: string, listen: string, links = Deno.networkInterfaces()): string | null {
+  if (!isIpv4(virtualIp)) return "it is not an IPv4 address";
+  const link = linkWith(listen, links);
+  const subnet = parseCidr(link?.cidr ?? "");
+  if (link === undefined || subnet === undefined) return `this machine does not have the address ${listen}`;
+  if (virtualIp === listen) return "it is this machine's own address";
+  if (/^[0:]*$/.test(link.mac)) return `${link.name} is not an Ethernet link, so ARP cannot announce it`;
+  return isHostOf(subnet, virtualIp) ? null : `it is not a host address in the subnet of ${link.cidr}`;
+}
+
+/** Whether a host accepts or refuses a connection there. One that drops them is not found. */
+async function isAnswered(hostname: string, port: number): Promise<boolean> {
+  try {
+    (await Deno.connect({ hostname, port, signal: AbortSignal.timeout(probeMs) })).close();
+    return true;
+  } catch (error) {
+    return error instanceof Deno.errors.ConnectionRefused;
+  }
+}
+
+/** Why a cluster that has no running machine cannot take it; null if it can. */
+export async function whyNotFree(virtualIp: string, listen: string, port: number): Promise<string | null> {
+  return whyNotHoldable(virtualIp, listen) ?? (await isAnswered(virtualIp, port) ? "a host answers there" : null);
+}

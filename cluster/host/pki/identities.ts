@@ -1,0 +1,61 @@
+import { X509Certificate } from "node:crypto";
+import { isIpv4 } from "../../../api/names.ts";
+import { dataDirectory, layout } from "../../directory/mod.ts";
+import { readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import type { CertificateAuthority, KeyPair, LeafRequest } from "../authority/mod.ts";
+import { certificateAuthorities, certificatesOf, type ClusterSpec } from "../../model/mod.ts";
+
+/** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
+
+/** Makes the authorities, keys and certificates of a new cluster. */
+export async function writeIdentities(spec: ClusterSpec): Promise<void> {
+  const directory = `${dataDirectory(spec.name)}/${layout.pki}`;
+  await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
+  // Loaded here: every other verb starts 100 ms sooner without the X.509 library.
+  const { createAuthority, createSigningKey } = await import("../authority/mod.ts");
+  const signing = await createSigningKey();
+  await Promise.all([
+    writeTextAtomic(`${directory}/sa.key`, signing.privateKey),
+    writeTextAtomic(`${directory}/sa.pub`, signing.publicKey),
+    ...certificateAuthorities.map(async (name) =>
+      writePair(`${directory}/${name}`, await createAuthority(`sauropod-${spec.name}-${name}`))
+    ),
+  ]);
+  await completeIdentities(spec);
+}
+
+/** Issues what a cluster of this shape lacks: certificates of new components, and shared ones that must name new addresses. */
+export async function completeIdentities(
+  spec: ClusterSpec,
+  clusterDirectory = dataDirectory(spec.name),
+): Promise<void> {
+  const directory = `${clusterDirectory}/${layout.pki}`;
+  const { loadAuthority } = await import("../authority/mod.ts");
+  const wanted = certificatesOf(spec);
+  for (const name of certificateAuthorities) {
+    const pair = await readPair(`${directory}/${name}`);
+    if (pair === null) continue; // The cluster was made before there was one, and does without.
+    const authority = await loadAuthority(pair);
+    const own = wanted.filter((each) => each.authority === name);
+    await Promise.all(own.map((each) => complete(`${directory}/${each.file}`, each, authority)));
+  }
+}
+
+async function complete(path: string, request: LeafRequest, authority: CertificateAuthority): Promise<void> {
+  const present = await readPair(path);
+  if (present === null) return await writePair(path, await authority.issue(request));
+  const parsed = new X509Certificate(present.cert);
+  const known = new Set(parsed.subjectAltName?.split(", "));
+  if ((request.names ?? []).every((name) => known.has(`${isIpv4(name) ? "IP Address" : "DNS"}:${name}`))) return;
+  // For the same key, so that a component that starts just now finds two files that go together.
+  await writeTextAtomic(`${path}.crt`, (await authority.issue({ ...request, replaces: present })).cert);
+}
+
+async function readPair(path: string): Promise<KeyPair | null> {
+  const [cert, key] = await Promise.all([readTextIfPresent(`${path}.crt`), readTextIfPresent(`${path}.key`)]);
+  return cert === null || key === null ? null : { cert, key };
+}
+
+async function writePair(path: string, { cert, key }: KeyPair): Promise<void> {
+  await Promise.all([writeTextAtomic(`${path}.key`, key), writeTextAtomic(`${path}.crt`, cert)]);
+}

@@ -1,0 +1,158 @@
+/**
+ * The control plane of a rootless cluster has neither the host's loopback nor its resolver. The port forwarder, which has
+ * both, makes its requests to webhooks, OIDC issuers and scheduler extenders, and its connections to an external etcd. It is
+ * asked through unix sockets in the cluster's directory, so pods gain nothing by it.
+ */
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { readUpTo } from "../../../platform/async/mod.ts";
+import {
+  type Frames,
+  type Http,
+  type HttpsPost,
+  type Listener,
+  NetworkError,
+  type PostHttps,
+} from "../../../platform/mod.ts";
+
+type ClientOptions = Parameters<Http["client"]>[0];
+
+interface Fetch {
+  readonly url: string;
+  readonly options: ClientOptions;
+  readonly init: { method: string; headers: [string, string][]; redirect: RequestRedirect; body: string | null };
+}
+
+type EgressRequest = { readonly post: Omit<HttpsPost, "signal"> } | { readonly fetch: Fetch };
+
+/** The first frame of a response. The second is its body. */
+type Head = { readonly status: number; readonly headers: [string, string][] } | { readonly error: string };
+
+/** More than any caller accepts. */
+const maxResponseBytes = 32 * 1024 * 1024;
+const bodiless: readonly number[] = [204, 205, 304];
+
+export interface Clients {
+  readonly postHttps: PostHttps;
+  readonly http: Http;
+}
+
+/** One request a connection; closing the connection cancels it. */
+export function serveEgress(address: string, { postHttps, http }: Clients, frames: Frames): Promise<Listener> {
+  async function perform(request: EgressRequest, signal: AbortSignal): Promise<[Head, Uint8Array]> {
+    if ("post" in request) return await readWhole(await postHttps({ ...request.post, signal }));
+    const { url, options, init } = request.fetch;
+    const client = http.client(options);
+    try {
+      return await readWhole(await client.fetch(url, { ...init, signal }));
+    } finally {
+      client.close();
+    }
+  }
+  return frames.listen(address, {}, (connection) => {
+    const cancelled = new AbortController();
+    connection.onClose = () => cancelled.abort();
+    connection.onFrame = async (frame) => {
+      try {
+        const [head, body] = await perform(JSON.parse(fromUtf8(frame)), cancelled.signal);
+        connection.send(utf8(JSON.stringify(head)));
+        connection.send(body);
+      } catch (error) {
+        const head: Head = { error: errorMessage(error) };
+        connection.send(utf8(JSON.stringify(head)));
+      }
+    };
+  });
+}
+
+async function readWhole({ status, headers, body }: Response): Promise<[Head, Uint8Array]> {
+  const bytes = body === null ? new Uint8Array(0) : await readUpTo(body, maxResponseBytes);
+  if (bytes === null) throw new NetworkError(`The response is larger than ${maxResponseBytes} bytes`);
+  return [{ status, headers: [...headers] }, bytes];
+}
+
+export interface EgressOptions {
+  /** Where {@linkcode serveEgress} listens. */
+  readonly address: string;
+  /** Addresses of the cluster's own nodes, pods, Services and components. */
+  readonly isClusterAddress: (host: string) => boolean;
+}
+
+/** The same clients, for which everything outside the cluster is reached through the port forwarder. */
+export function withEgress(inside: Clients, { address, isClusterAddress }: EgressOptions, frames: Frames): Clients {
+  async function route(host: string, here: () => Promise<Response>, there: () => Promise<Response>) {
+    if (isClusterAddress(host)) return await here();
+    // After `upgrade`, the port forwarder may still be an earlier version's, which does not listen.
+    if (!isLoopback(host)) return await there().catch((error) => wasRefused(error) ? here() : Promise.reject(error));
+    // There are two loopbacks: hostNetwork pods listen on the cluster's, a developer's programs on the host's.
+    return await here().catch((error) => wasRefused(error) ? there() : Promise.reject(error));
+  }
+  return {
+    postHttps({ signal, ...post }) {
+      const here = () => inside.postHttps({ ...post, signal });
+      // A Service's endpoints never lead to the host's loopback.
+      if (post.via !== undefined && isLoopback(post.via.hostname)) return here();
+      return route(
+        post.via?.hostname ?? new URL(post.url).hostname,
+        here,
+        () => ask(address, { post }, signal, frames),
+      );
+    },
+    http: {
+      ...inside.http,
+      client(options) {
+        const client = inside.http.client(options);
+        if (options.direct === true) return client;
+        return {
+          ...client,
+          fetch: (url, init = {}) =>
+            route(new URL(url).hostname, () => client.fetch(url, init), async () => {
+              const { method = "GET", redirect = "follow", signal = null } = init;
+              const body = init.body === undefined || init.body === null ? null : await new Response(init.body).text();
+              const fetch = { url, options, init: { method, headers: [...new Headers(init.headers)], redirect, body } };
+              return await ask(address, { fetch }, signal, frames);
+            }),
+        };
+      },
+    },
+  };
+}
+
+function isLoopback(host: string): boolean {
+  return /^(127\.|0\.0\.0\.0$|(.*\.)?localhost\.?$|\[?::1\]?$)/i.test(host);
+}
+
+function wasRefused(error: unknown): boolean {
+  if (error instanceof NetworkError) return error.notSent;
+  return error instanceof Error && "code" in error && ["ECONNREFUSED", "EADDRNOTAVAIL"].includes(String(error.code));
+}
+
+async function ask(
+  address: string,
+  request: EgressRequest,
+  signal: AbortSignal | null,
+  frames: Frames,
+): Promise<Response> {
+  signal?.throwIfAborted();
+  const connection = await frames.dial(address, signal === null ? {} : { signal }).catch((cause) => {
+    signal?.throwIfAborted();
+    throw new NetworkError("The cluster's port forwarder does not answer", { cause, notSent: true });
+  });
+  const { promise, resolve, reject } = Promise.withResolvers<Response>();
+  const onAbort = () => reject(signal?.reason);
+  connection.onClose = () => reject(new NetworkError("The cluster's port forwarder ended before it responded"));
+  connection.onFrame = (frame) => {
+    const head: Head = JSON.parse(fromUtf8(frame));
+    if ("error" in head) return reject(new NetworkError(head.error));
+    connection.onFrame = (body) => resolve(new Response(bodiless.includes(head.status) ? null : body.slice(), head));
+  };
+  signal?.addEventListener("abort", onAbort, { once: true });
+  if (signal?.aborted === true) onAbort();
+  connection.send(utf8(JSON.stringify(request)));
+  try {
+    return await promise;
+  } finally {
+    signal?.removeEventListener("abort", onAbort);
+    connection.close();
+  }
+}

@@ -1,0 +1,48 @@
+/** A rootless cluster's connections to an external etcd: the port forwarder dials them, TLS included (egress.ts says why). */
+import { byteConnection } from "../../../platform/deno/mod.ts";
+import type { ByteConnection, Platform, TlsIdentity } from "../../../platform/mod.ts";
+import { layout } from "../../directory/mod.ts";
+import { forwardPort } from "./port_forward.ts";
+
+/** Where the apiservers find the endpoint of this index, without TLS. */
+export function etcdSocket(index: number): string {
+  return `${layout.run}/external-etcd-${index}.sock`;
+}
+
+/** @param tls null: the etcd speaks none */
+export async function forwardEtcd(
+  endpoints: readonly string[],
+  tls: Partial<TlsIdentity> | null,
+  { network: { streams }, disk, log }: Pick<Platform, "network" | "disk" | "log">,
+): Promise<void> {
+  async function dial(address: string): Promise<ByteConnection> {
+    try {
+      return tls === null ? await streams.dial(address) : await dialTls(address, tls);
+    } catch (error) {
+      log.warn("cannot reach the external etcd", { address, error: String(error) });
+      throw error;
+    }
+  }
+  for (const [index, to] of endpoints.entries()) {
+    await disk.remove(etcdSocket(index)); // a killed process's
+    await forwardPort({ from: `unix:${etcdSocket(index)}`, to }, { streams: { ...streams, dial } });
+  }
+}
+
+async function dialTls(address: string, { ca, cert, key }: Partial<TlsIdentity>): Promise<ByteConnection> {
+  const [, hostname = "", port] = address.split(":");
+  const connection = await Deno.connectTls({
+    hostname,
+    port: Number(port),
+    alpnProtocols: ["h2"],
+    ...ca === undefined ? {} : { caCerts: [ca] },
+    ...cert === undefined || key === undefined ? {} : { cert, key },
+  });
+  try {
+    await connection.handshake();
+    return byteConnection(connection);
+  } catch (error) {
+    connection.close();
+    throw error;
+  }
+}

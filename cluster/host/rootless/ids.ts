@@ -1,0 +1,107 @@
+import { findOnPath } from "../../system/mod.ts";
+
+/**
+ * The ID mappings of a rootless user namespace. The administrator assigns subordinate ID ranges in /etc/subuid and
+ * /etc/subgid, and `newuidmap` and `newgidmap` (package uidmap) map them (ADR 36).
+ */
+export interface IdMappings {
+  /** Triples of inside ID, outside ID and count, as both programs take them. */
+  readonly uids: readonly number[];
+  readonly gids: readonly number[];
+}
+
+export interface IdsMachine {
+  readonly uid: number;
+  readonly gid: number;
+  /** Null: there is no such file. */
+  read(path: string): Promise<string | null>;
+  /** Whether there is such a program. */
+  has(program: string): Promise<boolean>;
+}
+
+export type FoundIds =
+  | { readonly ids: IdMappings; readonly problem: null }
+  /** Why there are none, and what brings them, in a sentence. */
+  | { readonly ids: null; readonly problem: string };
+
+/** The kernel takes 340 ranges. */
+const maxRanges = 300;
+/** This many IDs cover what images use, and distributions give each user as many. */
+export const usualCount = 65_536;
+/** Where distributions begin: SUB_UID_MIN of login.defs(5). */
+const firstSubordinateId = 100_000;
+
+export async function findIds({ uid, gid, read, has }: IdsMachine): Promise<FoundIds> {
+  const [passwd, subuid, subgid] = await Promise.all(
+    ["/etc/passwd", "/etc/subuid", "/etc/subgid"].map(async (path) => await read(path) ?? ""),
+  );
+  const name = new RegExp(`^([^:]+):[^:]*:${uid}:`, "m").exec(passwd ?? "")?.[1] ?? String(uid);
+  const [uids, gids] = [subuid, subgid].map((text) => parseRanges(text ?? "", [name, String(uid)]));
+  const hasPrograms = await has("newuidmap") && await has("newgidmap");
+  if (!hasPrograms || !uids?.length || !gids?.length) {
+    const lacking = [
+      ...hasPrograms ? [] : ["the package uidmap"],
+      ...uids?.length ? [] : ["a range in /etc/subuid"],
+      ...gids?.length ? [] : ["a range in /etc/subgid"],
+    ];
+    return { ids: null, problem: explain(lacking) };
+  }
+  return { ids: { uids: mappingOf(uid, uids), gids: mappingOf(gid, gids) }, problem: null };
+}
+
+function explain(lacking: readonly string[]): string {
+  return "Containers have one user here, so images that step down from root (postgres, redis) need runAsUser. " +
+    `More users: deno task cluster doctor --fix adds ${lacking.join(" and ")}; then stop and start the cluster`;
+}
+
+type Range = readonly [first: number, count: number];
+
+/** Lines are `NAME:FIRST:COUNT`, or begin with the user's number; others are passed over, as the programs do. */
+export function parseRanges(text: string, owners: readonly string[]): Range[] {
+  return text.split("\n").flatMap((line): Range[] => {
+    const [, owner = "", first, count] = /^([^:#]+):(\d{1,10}):(\d{1,10})\s*$/.exec(line) ?? [];
+    return owners.includes(owner) && Number(count) > 0 ? [[Number(first), Number(count)]] : [];
+  }).slice(0, maxRanges);
+}
+
+/** The first id above every range in the text of /etc/subuid or /etc/subgid. */
+export function freeRange(text: string): number {
+  const ends = text.matchAll(/^[^:#\n]+:(\d{1,10}):(\d{1,10})/gm).map(([, first, count]) =>
+    Number(first) + Number(count)
+  );
+  return ends.reduce((a, b) => Math.max(a, b), firstSubordinateId);
+}
+
+/** The user is root inside; the ranges follow each other from 1. */
+export function mappingOf(own: number, ranges: readonly Range[]): number[] {
+  const mapping = [0, own, 1];
+  let next = 1;
+  for (const [first, count] of ranges) {
+    mapping.push(next, first, count);
+    next += count;
+  }
+  return mapping;
+}
+
+/** Finds the ID mappings for this process's user. */
+export function findIdMappings(): Promise<FoundIds> {
+  return findIds({
+    uid: Deno.uid() ?? 0,
+    gid: Deno.gid() ?? 0,
+    read: (path) => Deno.readTextFile(path).catch(() => null),
+    has: async (program) => await findOnPath(program) !== null,
+  });
+}
+
+/** Whether a rootless cluster, by one process of it, has more ids than the user's own. @return why not, in a sentence */
+export async function findIdsProblem(pid: number): Promise<string | null> {
+  if (hasManyIds(await Deno.readTextFile(`/proc/${pid}/uid_map`).catch(() => ""))) return null;
+  const { problem } = await findIdMappings();
+  return problem ?? "Containers have one user, as newuidmap gave the cluster no others when it started: " +
+      "stop and start it; logs/supervisor.log in its directory says what was refused";
+}
+
+/** @param map of /proc/PID/uid_map */
+export function hasManyIds(map: string): boolean {
+  return map.trim().split("\n").length > 1 || Number(map.trim().split(/\s+/)[2] ?? 0) > 1;
+}

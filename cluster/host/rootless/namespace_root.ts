@@ -1,0 +1,48 @@
+import { type Command, failedError, onSignals } from "../../system/mod.ts";
+import { findNamespaceObstacle } from "../runtime/mod.ts";
+import { denoRun, ownProgram } from "../../directory/mod.ts";
+import { findIdMappings } from "./ids.ts";
+import { inUserNamespace } from "./namespaces.ts";
+
+/**
+ * Files of rootless containers may be owned by subordinate IDs, so they can be read or removed only inside a user
+ * namespace.
+ */
+
+type Output = "inherit" | "null";
+
+/**
+ * Runs a command as root of a user namespace, with this process's input and output.
+ * @return its exit code, or null if no namespace is needed or no subordinate IDs are available
+ */
+export async function runInUserNamespace(command: Command, stdout: Output = "inherit"): Promise<number | null> {
+  if (Deno.build.os !== "linux" || Deno.uid() === 0) return null;
+  const { ids } = await findIdMappings();
+  if (ids === null) return null;
+  const { program, args } = inUserNamespace(command, ids, { mounts: true });
+  // The terminal signals both processes, and the child decides how to handle it.
+  using _signals = onSignals(() => {});
+  return (await new Deno.Command(program, { args: [...args], stdin: "inherit", stdout }).spawn().status).code;
+}
+
+/** Verbs of `image` and `container` that unpack or mount layers. The others work without namespaces, too. */
+const verbsInNamespaces = ["build", "load", "pull", "diff", "commit"];
+
+/**
+ * Runs this command line again in a user namespace.
+ * @throws CliError when the verb needs one and the user may not create it
+ */
+export async function reexecInUserNamespace(args: readonly string[], stdout?: Output): Promise<number | null> {
+  const obstacle = Deno.build.os !== "linux" || Deno.uid() === 0 ? null : await findNamespaceObstacle();
+  if (obstacle !== null) {
+    if (!verbsInNamespaces.includes(args[1] ?? "")) return null;
+    throw failedError(`${args[0]} ${args[1]} needs a user namespace`, { hint: obstacle });
+  }
+  const command = denoRun(ownProgram, ["--unstable-net"], ownProgram.file("cluster/main.ts"), ...args);
+  return await runInUserNamespace(command, stdout);
+}
+
+/** Removes a path recursively from inside a user namespace. Returns false if that is not possible. */
+export async function removeInUserNamespace(path: string): Promise<boolean> {
+  return await runInUserNamespace({ program: "rm", args: ["-rf", "--", path] }) === 0;
+}

@@ -1,0 +1,60 @@
+import { bufferBytes } from "../balancer/mod.ts";
+import { layout } from "../../directory/mod.ts";
+import { type ByteConnection, type Network, splice, type StreamListener } from "../../../platform/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
+
+/** A port on the host, and the unix socket in the cluster's directory to which it is forwarded. */
+export interface PortForward {
+  readonly outside: string;
+  readonly inside: string;
+}
+
+/** The port forwards by which the host reaches a rootless cluster's API and registry. */
+export function portForwardsOf(
+  { port, registryPort, listen }: Pick<ClusterSpec, "port" | "registryPort" | "listen">,
+): PortForward[] {
+  const forward = (port: number, socket: string, host = "127.0.0.1") => ({
+    outside: `tcp:${host}:${port}`,
+    inside: `unix:${socket}`,
+  });
+  return [
+    forward(port, layout.apiSocket),
+    ...(listen === undefined ? [] : [forward(port, layout.apiSocket, listen)]),
+    ...(registryPort === undefined ? [] : [forward(registryPort, layout.registrySocket)]),
+  ];
+}
+
+/** Further connections are closed at once. */
+const connectionsMax = 4_096;
+
+/** Forwards connections from one address to another. Several targets are tried round-robin until one accepts. */
+export async function forwardPort(
+  { from, to }: { readonly from: string; readonly to: string | (() => readonly string[]) },
+  { streams }: Pick<Network, "streams">,
+): Promise<StreamListener> {
+  let [passing, turn] = [0, 0];
+  async function dial(): Promise<ByteConnection | null> {
+    const targets = typeof to === "string" ? [to] : to();
+    const first = turn++;
+    for (let i = 0; i < targets.length; i++) {
+      const target = targets[(first + i) % targets.length] ?? "";
+      const server = await streams.dial(target).catch(() => null);
+      if (server !== null) return server;
+    }
+    return null;
+  }
+  async function pass(client: ByteConnection): Promise<void> {
+    let server: ByteConnection | null = null;
+    passing++;
+    try {
+      if (passing > connectionsMax) return;
+      server = await dial();
+      if (server !== null) await splice(client, server, { bufferBytes, until: "both" });
+    } finally {
+      passing--;
+      client.close();
+      server?.close();
+    }
+  }
+  return await streams.listen(from, {}, (client) => void pass(client));
+}

@@ -1,0 +1,26 @@
+import type { Command } from "../../system/mod.ts";
+
+/**
+ * Wraps a command in a shell loop that restarts it when it exits. The helpers outside a rootless cluster's namespaces
+ * have no supervisor, and a shell costs 1 MB where Deno costs 30. A command that exits at once five times in a row is
+ * abandoned for the next fallback. The shell leads the process group, so a signal to the group ends both.
+ */
+export function respawning(command: Command, ...fallbacks: readonly Command[]): Command {
+  const commands = [command, ...fallbacks].map(({ program, args }) => [program, ...args]);
+  // The script refers to the words by position, so they need no quoting.
+  let number = 0;
+  const calls = commands.map((words) => `keep ${words.map(() => `"\${${++number}}"`).join(" ")}`);
+  return { program: "sh", args: ["-c", keep + calls.join("\n"), "sh", ...commands.flat()] };
+}
+
+const keep = `
+keep() {
+  early=0
+  while [ $early -lt 5 ]; do
+    began=$(date +%s)
+    "$@"
+    if [ $(($(date +%s) - began)) -lt 2 ]; then early=$((early + 1)); else early=0; fi
+    sleep 0.2
+  done
+}
+`;

@@ -1,0 +1,60 @@
+import { bufferBytes } from "../balancer/mod.ts";
+import { type ByteConnection, type Network, splice, type StreamListener } from "../../../platform/mod.ts";
+
+/**
+ * TCP egress for rootless pods when neither pasta nor slirp4netns runs (user_networking.ts). A relay inside the
+ * namespace (containers/launch/relay.ts) accepts the pods' outgoing connections, and this server continues them on the
+ * host.
+ */
+
+/** Further connections are closed at once. */
+const connectionsMax = 4_096;
+/** struct sockaddr_in */
+export const bytesOfAddress = 16;
+
+/** @param isClosed whether pods are denied a destination */
+export async function serveTcpEgress(
+  address: string,
+  isClosed: (host: string) => boolean,
+  { streams }: Pick<Network, "streams">,
+): Promise<StreamListener> {
+  let passing = 0;
+  async function pass(pod: ByteConnection): Promise<void> {
+    let receiver: ByteConnection | null = null;
+    passing++;
+    try {
+      const asked = await readAddress(pod);
+      if (passing > connectionsMax || asked === null || isClosed(asked.host)) return;
+      receiver = await streams.dial(`tcp:${asked.host}:${asked.port}`);
+      await pod.write(Uint8Array.of(1));
+      await splice(pod, receiver, { bufferBytes, until: "both" });
+    } catch {
+      // The destination is unreachable: the pod sees its connection close.
+    } finally {
+      passing--;
+      pod.close();
+      receiver?.close();
+    }
+  }
+  return await streams.listen(address, {}, (pod) => void pass(pod));
+}
+
+async function readAddress(connection: ByteConnection): Promise<{ host: string; port: number } | null> {
+  const bytes = new Uint8Array(bytesOfAddress);
+  for (let at = 0; at < bytes.length;) {
+    const count = await connection.read(bytes.subarray(at));
+    if (count === null) return null;
+    at += count;
+  }
+  return { host: bytes.subarray(4, 8).join("."), port: new DataView(bytes.buffer).getUint16(2) };
+}
+
+/**
+ * Destinations that are never forwarded: the host's loopback, link-local addresses (where cloud metadata services
+ * listen), multicast, and the cluster's own range.
+ */
+export function isEgressDenied(host: string, clusterCidr: string): boolean {
+  const [first = 0] = host.split(".").map(Number);
+  return first === 0 || first === 127 || first >= 224 || host.startsWith("169.254.") ||
+    host.startsWith(clusterCidr.split(".").slice(0, 2).join(".") + ".");
+}

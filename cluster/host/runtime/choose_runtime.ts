@@ -1,0 +1,66 @@
+import { readTextIfPresent, usageError } from "../../system/mod.ts";
+import { homeDirectory } from "../../directory/mod.ts";
+import { type HostTrial, tryHost } from "./trial.ts";
+import { type WorkerRuntime, workerRuntimes } from "../../model/mod.ts";
+
+/** The chosen runtime, and whether this machine can isolate containers. */
+export interface RuntimeChoice extends Isolation {
+  readonly runtime: WorkerRuntime;
+  /** Nobody asked for this runtime: `auto` chose it because of the obstacles. */
+  readonly isFallback: boolean;
+}
+
+export interface Isolation {
+  /** Why containers cannot be isolated, each a sentence with its cure; empty when they can. */
+  readonly obstacles: readonly string[];
+  /** Rootless: the whole cluster lives in an ordinary user's namespaces. */
+  readonly isRootless: boolean;
+  /** The kernel can route connections to Services. */
+  readonly hasNftables: boolean;
+}
+
+/** This variable sets the runtime that `auto` means. If it is absent or empty, the best available one is chosen. */
+const preferenceVariable = "SAUROPOD_RUNTIME";
+
+/** The one place that decides what `up --runtime` comes to: isolated containers wherever nothing stands in their way. */
+export async function chooseRuntime(asked: WorkerRuntime | "auto"): Promise<RuntimeChoice> {
+  const wanted = wantedRuntime(asked);
+  const isolation = await readIsolation({
+    os: Deno.build.os,
+    read: readTextIfPresent,
+    tryHost: (isRootless) => tryHost(homeDirectory(), { isRootless }),
+  });
+  const isFallback = wanted === null && isolation.obstacles.length > 0;
+  return { runtime: wanted ?? (isFallback ? "process" : "container"), isFallback, ...isolation };
+}
+
+/** Returns the runtime that the flag or the environment asks for, or null for the best available one. */
+export function wantedRuntime(asked: WorkerRuntime | "auto"): WorkerRuntime | null {
+  const text = asked === "auto" ? Deno.env.get(preferenceVariable) ?? "" : asked;
+  if (text === "" || text === "auto") return null;
+  const known = workerRuntimes.find((each) => each === text);
+  if (known !== undefined) return known;
+  throw usageError(`Invalid ${preferenceVariable} "${text}": use ${workerRuntimes.join(", ")} or auto`);
+}
+
+export interface Machine {
+  readonly os: string;
+  /** Null: there is no such file. */
+  read(path: string): Promise<string | null>;
+  tryHost(isRootless: boolean): Promise<HostTrial>;
+}
+
+/** CAP_NET_ADMIN and CAP_SYS_ADMIN, which networks, mounts and namespaces need: capabilities(7). */
+const neededCapabilities = 1n << 12n | 1n << 21n;
+
+export async function readIsolation({ os, read, tryHost }: Machine): Promise<Isolation> {
+  if (os !== "linux") {
+    const obstacle = `Linux isolates containers, and this machine runs ${os}: use a virtual machine with Linux`;
+    return { obstacles: [obstacle], isRootless: false, hasNftables: false };
+  }
+  const status = await read("/proc/self/status");
+  const held = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status ?? "")?.[1] ?? "0"}`);
+  const isRootless = (held & neededCapabilities) !== neededCapabilities;
+  const { obstacle, hasNftables } = await tryHost(isRootless);
+  return { obstacles: obstacle === null ? [] : [obstacle], isRootless, hasNftables };
+}

@@ -1,0 +1,63 @@
+/** The systemd unit that starts a cluster at boot. */
+import { type Command, usageError } from "../../system/mod.ts";
+
+/** The first line of every unit written here. A file without it is somebody else's, and is never changed. */
+export const unitMarker = "# Written by sauropod service install.";
+
+export interface UnitSettings {
+  readonly name: string;
+  /** The cluster's spec: once `down` has removed it, the unit does nothing. */
+  readonly specPath: string;
+  /** The CLI, without a verb. */
+  readonly command: Command;
+  readonly environment: Readonly<Record<string, string>>;
+  /** For a user's service manager, which knows none of the system's targets. */
+  readonly isUsers: boolean;
+}
+
+export function unitName(name: string): string {
+  return `sauropod-${name}.service`;
+}
+
+/** @throws CliError for a path or a value that a unit cannot hold */
+export function unitText({ name, specPath, command, environment, isUsers }: UnitSettings): string {
+  // Only arguments have variables replaced in them.
+  const run = (...verb: string[]) =>
+    [
+      quoted(command.program),
+      ...[...command.args, ...verb, "--name", name].map((each) => quoted(each).replaceAll("$", "$$$$")),
+    ]
+      .join(" ");
+  return [
+    unitMarker,
+    "[Unit]",
+    `Description=Sauropod cluster ${name}`,
+    `ConditionPathExists=${withoutSpecifiers(specPath)}`,
+    ...isUsers ? [] : ["Wants=network-online.target", "After=network-online.target"],
+    "",
+    "[Service]",
+    "Type=oneshot",
+    "RemainAfterExit=yes",
+    "Delegate=yes",
+    "TasksMax=infinity",
+    "LimitNOFILE=524288",
+    '# 3 is "not ready yet", as on the first of several machines to boot. Its processes must go on.',
+    "SuccessExitStatus=3",
+    ...Object.entries(environment).map(([key, value]) => `Environment=${quoted(`${key}=${value}`)}`),
+    `ExecStart=${run("start")}`,
+    `ExecStop=${run("stop")}`,
+    "",
+    "[Install]",
+    `WantedBy=${isUsers ? "default" : "multi-user"}.target`,
+    "",
+  ].join("\n");
+}
+
+function withoutSpecifiers(text: string): string {
+  if (/\p{Cc}/u.test(text)) throw usageError(`A systemd unit cannot hold ${JSON.stringify(text)}`);
+  return text.replaceAll("%", "%%");
+}
+
+function quoted(text: string): string {
+  return `"${withoutSpecifiers(text).replaceAll(/["\\]/g, "\\$&")}"`;
+}

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
+import { unitName, unitText } from "./service_unit.ts";
+
+const odd = 'a b%n"\\$HOME;';
+const settings = {
+  name: "demo",
+  specPath: "/a b%n/cluster.json",
+  command: { program: "/bin/true", args: [odd] },
+  environment: { SAUROPOD_HOME: odd },
+  isUsers: false,
+};
+
+Deno.test(
+  skipIf(requires("systemd-analyze"), "systemd reads the unit without a complaint, and odd paths as they are"),
+  async () => {
+    const directory = await Deno.makeTempDir();
+    try {
+      const path = `${directory}/${unitName("demo")}`;
+      await Deno.writeTextFile(path, unitText(settings));
+      // At this level it prints what it has understood.
+      const env = { SYSTEMD_LOG_LEVEL: "debug" };
+      const { success, stdout, stderr } = await new Deno.Command("systemd-analyze", { args: ["verify", path], env })
+        .output();
+      assert.ok(success, fromUtf8(stderr));
+      assert.doesNotMatch(fromUtf8(stderr), /sauropod-demo\.service:\d+:/);
+      for (const line of [`Environment: SAUROPOD_HOME=${odd}\n`, "/a b%n/cluster.json", "Delegate: yes"]) {
+        assert.ok(fromUtf8(stdout).includes(line), `${line} in ${fromUtf8(stdout)}`);
+      }
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  },
+);
+
+Deno.test("unitText() refuses a line break, which would begin another setting", () => {
+  assert.throws(() => unitText({ ...settings, environment: { PATH: "/bin\nUser=x" } }), /cannot hold/);
+});

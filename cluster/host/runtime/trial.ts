@@ -1,0 +1,92 @@
+import type { TrialResult } from "../../../containers/mod.ts";
+import { createDenoPlatform } from "../../../platform/deno/mod.ts";
+import { ProcessError } from "../../../platform/mod.ts";
+import { explainNamespaceFailure, noUnshare } from "./user_namespaces.ts";
+
+/** The oldest kernel that `deno task test:vm` has passed on. */
+export const oldestTestedKernel = [6, 1] as const;
+
+export interface HostTrial {
+  /** Why containers cannot run, with the cure; null: they can. */
+  readonly obstacle: string | null;
+  /** The kernel can route connections to Services. */
+  readonly hasNftables: boolean;
+}
+
+/** Makes what a container needs on the file system of `home`, which need not exist yet, and leaves nothing behind. */
+export async function tryHost(home: string, { isRootless }: { readonly isRootless: boolean }): Promise<HostTrial> {
+  const { tryContainers } = await import("../../../containers/mod.ts");
+  const platform = createDenoPlatform({ component: "cluster", logLevel: "error" });
+  const [program, args] = ["unshare", ["--user", "--map-root-user"]];
+  const wrapper = isRootless ? { wrapper: { program, args, path: Deno.env.get("PATH") ?? "" } } : {};
+  // A home that cannot be written to has its own error, later.
+  const directory = await Deno.makeTempDir({ dir: await nearestDirectory(home), prefix: ".sauropod-trial-" })
+    .catch(() => Deno.makeTempDir({ prefix: "sauropod-trial-" }));
+  let result: TrialResult;
+  try {
+    const options = { directory: await Deno.realPath(directory), processor: Deno.build.arch, ...wrapper };
+    result = await tryContainers(platform, options);
+  } catch (error) {
+    if (!(error instanceof ProcessError)) throw error;
+    return { obstacle: error.kind === "notFound" ? noUnshare : cannotExecute(home), hasNftables: false };
+  }
+  if (result.kind === "passed") return { obstacle: null, hasNftables: result.hasNftables };
+  return { obstacle: await explainTrial(result, { home, isRootless, read: Deno.readTextFile }), hasNftables: false };
+}
+
+export interface TrialContext {
+  readonly home: string;
+  readonly isRootless: boolean;
+  readonly read: (path: string) => Promise<string | null>;
+}
+
+/** Cause and cure, in one sentence. */
+export async function explainTrial(
+  result: Exclude<TrialResult, { kind: "passed" }>,
+  { home, isRootless, read }: TrialContext,
+): Promise<string> {
+  if (result.kind === "notStarted") {
+    return /failed to execute|can't execute/.test(result.stderr)
+      ? cannotExecute(home)
+      : await explainNamespaceFailure(result.stderr, read);
+  }
+  const { trialSteps } = await import("../../../containers/mod.ts");
+  const { step, code } = result.failure;
+  const failed = `Cannot ${step} (${code})`;
+  const needsKernel = `use Linux ${oldestTestedKernel.join(".")} or later`;
+  const needsModule = (name: string) =>
+    `${failed}: the kernel module ${name} is missing; install it, or reboot if the kernel was just upgraded`;
+  if (code === "ENOSYS") return `${failed}: the kernel is too old; ${needsKernel}`;
+  switch (step) {
+    case trialSteps.namespaces:
+      if (code === "EINVAL") return `${failed}: use a kernel that was built with all kinds of namespaces`;
+      if (code === "ENOSPC") return `${failed}: raise the limits user.max_*_namespaces with sysctl`;
+      return isRootless
+        ? await explainNamespaceFailure(`${step}: ${code}`, read)
+        : `${failed}: inside a container, make that container privileged`;
+    case trialSteps.overlay:
+      if (code === "ENODEV") return needsModule("overlay");
+      if (code === "ENOSPC" || code === "EDQUOT") return `${failed}: free some space at ${home}`;
+      if (code === "EPERM") return `${failed}: ${needsKernel}, and check that no security module denies it`;
+      return `${failed} under ${home}: its file system cannot hold one (NFS, eCryptfs and overlays cannot); ` +
+        "set SAUROPOD_HOME to a directory on a local disk or a volume";
+    case trialSteps.proc:
+      return `${failed}: parts of /proc are masked, as inside a container; make that container privileged`;
+    case trialSteps.bridge:
+    case trialSteps.veth:
+      if (code === "EOPNOTSUPP") return needsModule(step === trialSteps.bridge ? "bridge" : "veth");
+  }
+  return `${failed}: see docs/rootless.md for what containers need`;
+}
+
+function cannotExecute(home: string): string {
+  return `Programs cannot run from ${home}, which may be mounted noexec: set SAUROPOD_HOME to another directory`;
+}
+
+/** The path itself, or its closest ancestor that exists. */
+export async function nearestDirectory(path: string): Promise<string> {
+  for (let each = path; each !== ""; each = each.slice(0, Math.max(0, each.lastIndexOf("/")))) {
+    if (await Deno.stat(each).then((info) => info.isDirectory, () => false)) return each;
+  }
+  return path.startsWith("/") ? "/" : ".";
+}

@@ -1,0 +1,39 @@
+import { dataDirectory, layout } from "../../directory/mod.ts";
+import { readTextIfPresent } from "../../system/mod.ts";
+import { type ClusterSpec, otherMachines, storeMembers, storeName } from "../../model/mod.ts";
+
+/** A store member that refuses to run on its data leaves the reason in a file, and removes it when it starts again. */
+
+export interface MemberProblem {
+  readonly name: string;
+  readonly message: string;
+  /** The command that repairs it. */
+  readonly hint: string;
+}
+
+export function problemPath(root: string, member: string): string {
+  return `${root}/${layout.run}/${member}.problem`;
+}
+
+/** As of each member's last attempt to start. */
+export async function memberProblems(spec: ClusterSpec): Promise<MemberProblem[]> {
+  const found: { name: string; message: string }[] = [];
+  for (const name of storeMembers(spec).map(storeName)) {
+    const message = await readTextIfPresent(problemPath(dataDirectory(spec.name), name));
+    if (message !== null) found.push({ name, message });
+  }
+  return found.map((problem) => ({ ...problem, hint: repairHint(spec, problem.name, found.length) }));
+}
+
+/** @param damaged how many members cannot run, this one included */
+export function repairHint(spec: ClusterSpec, member: string, damaged: number): string {
+  const members = storeMembers(spec).length;
+  const replace = `deno task cluster member replace ${member} --name ${spec.name}`;
+  const recover = `deno task cluster recover --name ${spec.name}`;
+  if (otherMachines(spec).length > 0) return `${replace}; if most members are lost: ${recover} on a machine with data`;
+  if (damaged >= members) {
+    return `${recover}; if no log can be read: deno task cluster snapshot restore --replace FILE --name ${spec.name}`;
+  }
+  if (spec.allInOne === true || damaged * 2 >= members) return recover;
+  return `${replace}; if most members are lost: ${recover}`;
+}

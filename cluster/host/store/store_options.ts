@@ -1,0 +1,106 @@
+import { omitUndefined } from "../../../base/objects.ts";
+import { byteCount, duration, plain, ValueError } from "../../../base/values/mod.ts";
+import type { CompactionPolicy, MemberConfig } from "../../../store/mod.ts";
+import { CliError, usageError } from "../../system/mod.ts";
+import type { StoreOptions } from "../../model/mod.ts";
+
+/** The store flags of `up`, named as etcd's are. */
+export interface StoreRequest {
+  readonly autoCompactionMode?: string | undefined;
+  readonly autoCompactionRetention?: string | undefined;
+  readonly quotaBackendBytes?: string | undefined;
+  readonly corruptCheckTime?: string | undefined;
+}
+
+/** Closer together, the comparisons would be one that never ends. */
+const corruptCheckMsMin = 1_000;
+/** Ten samples divide the period, and a compaction for each is enough. */
+const retentionMsMin = 1_000;
+
+/** @throws CliError in the flag's name */
+export function readStoreRequest(request: StoreRequest): StoreOptions {
+  const { quotaBackendBytes, corruptCheckTime } = request;
+  return omitUndefined({
+    compaction: compactionOf(request),
+    ...(quotaBackendBytes === undefined ? {} : quotaOf(quotaBackendBytes)),
+    corruptCheckMs: corruptCheckTime === undefined ? undefined : corruptCheckOf(corruptCheckTime),
+  });
+}
+
+/** The part of a member's configuration that the options say. */
+export function memberOptions(
+  { compaction, quotaBytes, corruptCheckMs }: StoreOptions,
+): Pick<MemberConfig, "compaction" | "quotaBytes" | "hashCheckIntervalMs"> {
+  return omitUndefined({
+    compaction,
+    quotaBytes: quotaBytes === null ? Infinity : quotaBytes,
+    hashCheckIntervalMs: corruptCheckMs,
+  });
+}
+
+/** etcd: a bare number is hours in mode `periodic` and revisions in mode `revision`; 0 is off. */
+function compactionOf({ autoCompactionMode, autoCompactionRetention }: StoreRequest): CompactionPolicy | undefined {
+  const mode = autoCompactionMode ?? "periodic";
+  if (mode !== "periodic" && mode !== "revision") {
+    throw invalid("--auto-compaction-mode", mode, "must be periodic or revision");
+  }
+  if (autoCompactionRetention === undefined) {
+    if (autoCompactionMode === undefined) return undefined;
+    // etcd compacts nothing then: hardly what whoever names a mode has in mind.
+    throw usageError("--auto-compaction-mode needs --auto-compaction-retention", {
+      hint: `say how much history is kept, such as ${mode === "periodic" ? "1h" : "100000"}; 0 turns it off`,
+    });
+  }
+  const flag = "--auto-compaction-retention";
+  const count = wholeNumber(autoCompactionRetention);
+  if (count === 0) return { mode: "off" };
+  if (mode === "revision") {
+    if (count !== null) return { mode, keepRevisions: count };
+    throw invalid(flag, autoCompactionRetention, "must be a number of revisions in mode revision");
+  }
+  const keepMs = count === null ? durationMs(flag, autoCompactionRetention) : count * hourMs;
+  if (keepMs === 0) return { mode: "off" };
+  if (keepMs < retentionMsMin || !Number.isSafeInteger(keepMs)) {
+    throw invalid(flag, autoCompactionRetention, "must be 0 or at least 1s");
+  }
+  return { mode, keepMs };
+}
+
+/** etcd: 0 is the default, a negative number no quota at all. */
+function quotaOf(text: string): StoreOptions {
+  if (/^-\d+$/.test(plain(text)) && Number(plain(text)) !== 0) return { quotaBytes: null };
+  const value = told("--quota-backend-bytes", text, () => byteCount(text.replace(/^-(?=0+$)/, "")));
+  return value === 0 ? {} : { quotaBytes: value };
+}
+
+function corruptCheckOf(text: string): number {
+  const flag = "--corrupt-check-time";
+  const value = durationMs(flag, text);
+  if (value !== 0 && value < corruptCheckMsMin) throw invalid(flag, text, "must be 0 or at least 1s");
+  return value;
+}
+
+function wholeNumber(text: string): number | null {
+  const value = /^\+?\d+$/.test(plain(text)) ? Number(plain(text)) : NaN;
+  return Number.isSafeInteger(value) ? value : null;
+}
+
+const hourMs = 3_600_000;
+
+function durationMs(flag: string, text: string): number {
+  return told(flag, text, () => duration(text));
+}
+
+/** Calls `read`, and adds the flag's name to its error. */
+function told<T>(flag: string, text: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof ValueError) throw invalid(flag, text, error.message);
+    throw error;
+  }
+}
+
+function invalid(flag: string, value: string, why: string): CliError {
+  return usageError(`Invalid ${flag} "${value}": ${why}`);
+}

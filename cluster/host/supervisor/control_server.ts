@@ -1,0 +1,92 @@
+import type { ClockSteps, FrameConnection, Log, Timers } from "../../../platform/mod.ts";
+import { describeFaults, type FaultPublisher } from "../faults/mod.ts";
+import { type ControlRequest, type ControlResponse, decodeRequest, encodeControl } from "./control.ts";
+import { HeldStatuses } from "./held_statuses.ts";
+import { ProcessHost } from "./process_host.ts";
+import { rosterFormat } from "../../model/mod.ts";
+import { ownVersions } from "./versions.ts";
+
+const connectionsMax = 1_024;
+
+/** The parts of the supervisor that control requests act on. */
+export interface ControlTarget {
+  readonly host: ProcessHost;
+  readonly faults: FaultPublisher;
+  readonly steps: ClockSteps;
+  reload(): Promise<void>;
+  relink(): Promise<void>;
+  replace(name: string): Promise<void>;
+  /** Stops every component, calls `respond`, and then ends the supervisor. */
+  shutdown(respond: () => void): void;
+}
+
+/** Returns the handler of connections to the supervisor's control socket. */
+export function controlHandler(
+  target: ControlTarget,
+  { log, timers }: { log: Log; timers: Timers },
+): (connection: FrameConnection) => void {
+  let connections = 0;
+  const held = new HeldStatuses(() => target.host.statuses().filter(({ ready }) => ready).length, timers);
+  return (connection) => {
+    if (++connections > connectionsMax) connection.close();
+    connection.onClose = () => connections--;
+    connection.onFrame = (frame) => handle(decodeRequest(frame), connection, target, held, log);
+  };
+}
+
+function handle(
+  request: ControlRequest | null,
+  connection: FrameConnection,
+  target: ControlTarget,
+  held: HeldStatuses,
+  log: Log,
+): void {
+  const { host, faults } = target;
+  const respond = (response: ControlResponse) => void connection.send(encodeControl(response));
+  const done = () => respond({ op: "done" });
+  const refuse = (reason: unknown) => respond({ op: "refused", reason: String(reason) });
+  switch (request?.op) {
+    case undefined:
+    case "heartbeat":
+      return refuse("not a request");
+    case "report":
+      host.pool.report(request);
+      held.checkAll();
+      return done();
+    case "listen": {
+      faults.subscribe(request.name, connection);
+      const toFaults = connection.onFrame;
+      connection.onFrame = (frame) => {
+        if (decodeRequest(frame)?.op === "heartbeat") host.heartbeat(request.name, request.pid);
+        else toFaults(frame);
+      };
+      return;
+    }
+    case "faults":
+      if (request.change === null) return respond({ op: "faults", table: faults.table, silent: [] });
+      return void faults.change(request.change).then((result) => {
+        log.info("faults changed", { faults: describeFaults(result.table) });
+        respond({ op: "faults", ...result });
+      }, refuse);
+    case "status": {
+      const status = () =>
+        respond({
+          op: "status",
+          supervisorPid: Deno.pid,
+          versions: ownVersions,
+          rosterFormat,
+          clockStep: target.steps.last(),
+          components: host.statuses(),
+        });
+      return request.whileReady === undefined ? status() : held.hold(request.whileReady, status);
+    }
+    case "reload":
+      return void target.reload().then(done, refuse);
+    case "relink":
+      return void target.relink().then(done, refuse);
+    case "replace":
+      return void target.replace(request.name).then(done, refuse);
+    case "shutdown":
+      return target.shutdown(done);
+  }
+}

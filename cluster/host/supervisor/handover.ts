@@ -1,0 +1,34 @@
+import type { ProcessId } from "../../../platform/mod.ts";
+import type { ComponentStatus } from "./control.ts";
+import { layout } from "../../directory/mod.ts";
+import { identify, isAlive, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+
+/**
+ * Hands running components over from one supervisor to the next. It needs only the first one's status, which every
+ * released version reports.
+ */
+
+export interface Inherited {
+  readonly process: ProcessId;
+  /** The last known status: components report only when it changes. */
+  readonly status: ComponentStatus;
+}
+
+/** Records the running components in the cluster's directory, and returns them. */
+export async function writeHandover(directory: string, components: readonly ComponentStatus[]): Promise<Inherited[]> {
+  const running = components.flatMap((status) => {
+    const process = status.pid === null ? null : identify(status.pid);
+    return process === null ? [] : [{ process, status }];
+  });
+  await writeTextAtomic(`${directory}/${layout.handover}`, JSON.stringify(running) + "\n");
+  return running;
+}
+
+/** Reads and removes the handover file, and returns the processes that still run. */
+export async function takeHandover(directory: string): Promise<Inherited[]> {
+  const path = `${directory}/${layout.handover}`;
+  const text = await readTextIfPresent(path);
+  if (text === null) return [];
+  await Deno.remove(path);
+  return (JSON.parse(text) as Inherited[]).filter(({ process }) => isAlive(process)); // as written above
+}

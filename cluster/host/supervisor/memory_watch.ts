@@ -1,0 +1,103 @@
+import type { Metrics, Platform } from "../../../platform/mod.ts";
+import { abortAfter } from "../../../platform/async/mod.ts";
+import { layout } from "../../directory/mod.ts";
+import { fieldsOf, tryRead, writeTextAtomic } from "../../system/mod.ts";
+import { type MemoryGrowth, MemoryHistory } from "../../model/mod.ts";
+import type { ComponentStatus } from "./control.ts";
+
+const responseMs = 5_000;
+
+export interface MemoryWatchConfig {
+  readonly dataDirectory: string;
+  /** Where this machine's store members are scraped. */
+  readonly storeMetricsUrls: () => readonly string[];
+}
+
+/** Anonymous memory, resident or swapped. Mapped files, such as Deno's executable, do not count. */
+function anonymousBytes(pid: number): number {
+  const sizes = (tryRead(`/proc/${pid}/status`) ?? "").matchAll(/^(?:RssAnon|VmSwap):\s+(\d+) kB/gm);
+  return sizes.reduce((sum, [, kilobytes]) => sum + 1024 * Number(kilobytes), 0);
+}
+
+/** Reports components whose memory the cluster's data does not explain. It restarts none: it may be wrong. */
+export class MemoryWatch {
+  readonly #config: MemoryWatchConfig;
+  readonly #deps: Pick<Platform, "timers" | "network" | "log">;
+  #byPid = new Map<number, { readonly history: MemoryHistory; readonly growth: MemoryGrowth | undefined }>();
+  #published = "";
+
+  constructor(config: MemoryWatchConfig, deps: Pick<Platform, "timers" | "network" | "log">) {
+    this.#config = config;
+    this.#deps = deps;
+  }
+
+  growthOf(pid: number | null): MemoryGrowth | undefined {
+    return pid === null ? undefined : this.#byPid.get(pid)?.growth;
+  }
+
+  /** To be called every `memoryCheckMs`. */
+  async check(components: readonly Pick<ComponentStatus, "name" | "kind" | "pid">[]): Promise<void> {
+    const running = components.flatMap(({ name, kind, pid }) => {
+      if (pid === null) return [];
+      const history = this.#byPid.get(pid)?.history ?? new MemoryHistory(kind);
+      return { name, pid, history, bytes: anonymousBytes(pid) };
+    });
+    const dataBytes = running.some(({ history, bytes }) => history.needsDataBytes(bytes))
+      ? await this.#dataBytes()
+      : null;
+    this.#byPid = new Map(running.map(({ name, pid, history, bytes }) => {
+      const growth = history.record(bytes, dataBytes);
+      if (growth !== undefined && this.growthOf(pid) === undefined) {
+        this.#deps.log.warn("component holds more memory than its data explains", { component: name, ...growth });
+      }
+      return [pid, { history, growth }];
+    }));
+    await this.#publish(components);
+  }
+
+  /** The size of the store, with its history; null if no member responds. */
+  async #dataBytes(): Promise<number | null> {
+    const client = this.#deps.network.http.client({ http2: false, direct: true });
+    using deadline = abortAfter(this.#deps.timers, responseMs);
+    try {
+      return await Promise.any(
+        this.#config.storeMetricsUrls().map(async (url) => {
+          const text = await (await client.fetch(url, { signal: deadline.signal })).text();
+          const size = /^etcd_mvcc_db_total_size_in_use_in_bytes (\S+)$/m.exec(text)?.[1];
+          if (size === undefined) throw new Error(`${url} does not show the store's size`);
+          return Number(size);
+        }),
+      );
+    } catch {
+      return null;
+    } finally {
+      client.close();
+    }
+  }
+
+  /** The supervisor serves no metrics, so it leaves these in a file for the balancer's. */
+  async #publish(components: readonly Pick<ComponentStatus, "name" | "pid">[]): Promise<void> {
+    const text = JSON.stringify(Object.fromEntries(components.map(({ name, pid }) => {
+      const { bytes = 0, explainedBytes = 0 } = this.growthOf(pid) ?? {};
+      return [name, bytes - explainedBytes];
+    })));
+    if (text === this.#published) return;
+    await writeTextAtomic(`${this.#config.dataDirectory}/${layout.unexplainedMemory}`, text);
+    this.#published = text;
+  }
+}
+
+/** Shows what the supervisor of the cluster in that directory has found. */
+export function showUnexplainedMemory(metrics: Metrics, dataDirectory: string): void {
+  const gauge = metrics.gauge(
+    "sauropod_component_unexplained_memory_bytes",
+    "Memory of a component on this machine beyond what the cluster's data explains, in bytes. Normally 0.",
+  );
+  let shown: string[] = [];
+  metrics.onCollect(() => {
+    const found = fieldsOf(tryRead(`${dataDirectory}/${layout.unexplainedMemory}`));
+    for (const component of shown) gauge.set(0, { component });
+    shown = Object.keys(found);
+    for (const component of shown) gauge.set(Number(found[component]), { component });
+  });
+}

@@ -1,0 +1,8 @@
+/** The supervisor, which starts and restarts components, and the clients of its sockets. */
+export { askComponent, atSocket, hasAbsoluteSocketPath, inDirectory } from "./component_socket.ts";
+export { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "./control.ts";
+export { writeHandover } from "./handover.ts";
+export { releaseLeaseOf } from "./lease_release.ts";
+export { InstancePool } from "./pool.ts";
+export { isStopped, pauseProcess, resumeProcess } from "./process_state.ts";
+export { ownVersions, type Versions } from "./versions.ts";

@@ -1,0 +1,209 @@
+import type { Platform } from "../../../platform/mod.ts";
+import {
+  areStandbysDue,
+  awaitsFirstStart,
+  dueToStart,
+  initialState,
+  type Instance,
+  type InstanceState,
+  isStandby,
+  needsRestart,
+  type Pace,
+  reconcile,
+  recordExit,
+  recordInherited,
+  recordReport,
+  recordStart,
+  type Report,
+  standbyDelayMs,
+  standbyPatienceMs,
+  startWaves,
+  stopBatches,
+} from "../../model/mod.ts";
+import type { ComponentStatus } from "./control.ts";
+
+/** A wave starts at the latest this long after the one before it was due, whether or not that one is ready. */
+const waveMs = 5_000;
+
+/** Where instances run: as processes, inside the all-in-one process, or in the simulator. */
+export interface Host {
+  /** Starts an instance and returns its pid. The host passes its reports and its exit on to the pool. */
+  spawn(instance: Instance): number;
+  /** Stops running instances gracefully, and resolves when they have gone. */
+  end(instances: readonly Instance[]): Promise<void>;
+  /** Called when the set of running processes has changed. */
+  onChange?(): void;
+  /** Called when a store member exits because it was removed from the store. It is not restarted. */
+  onMemberRemoved?(instance: Instance): void;
+  /** Called when an instance exits unexpectedly. */
+  onEnded?(instance: Instance): void;
+}
+
+export interface Exit {
+  readonly pid: number;
+  /** Unknown for an inherited process. */
+  readonly code?: number;
+  readonly signal?: string | null;
+}
+
+/** The instances of one machine. It carries out the decisions of `model/supervision.ts` on a host. */
+export class InstancePool {
+  readonly #host: Host;
+  readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
+  #byName = new Map<string, InstanceState>();
+  #startedAt = 0;
+  #areStandbysScheduled = false;
+  /** Until when the deferred standbys are worth waiting for; null until the cluster has been ready without them. */
+  #standbysExpectedBy: number | null = null;
+
+  constructor(host: Host, deps: Pick<Platform, "clock" | "timers" | "log">) {
+    this.#host = host;
+    this.#deps = deps;
+  }
+
+  /**
+   * Takes over the processes that the previous supervisor reported, and starts the others in waves.
+   * @param defersStandbys they start when the cluster is ready without them
+   */
+  start(wanted: readonly Instance[], inherited: readonly ComponentStatus[] = [], defersStandbys = false): void {
+    this.#startedAt = this.#deps.clock.monotonic();
+    for (const instance of wanted) {
+      const state = this.#add(instance, defersStandbys && isStandby(instance));
+      const status = inherited.find(({ name }) => name === instance.name);
+      if (typeof status?.pid === "number") recordInherited(state, status.pid, status, this.#deps.clock.monotonic());
+    }
+    this.#startWave();
+    for (let wave = 1; wave < startWaves.length; wave++) {
+      this.#deps.timers.schedule(wave * waveMs, () => this.#startWave(wave));
+    }
+    this.#host.onChange?.();
+  }
+
+  /** Starts and stops processes so that exactly the wanted instances run. */
+  async reconcile(wanted: readonly Instance[]): Promise<void> {
+    const { start, stop } = reconcile(this.#all(), wanted);
+    for (const instance of start) this.#launch(this.#add(instance));
+    await this.#stop(stop, "rolling");
+    const ordered = wanted.flatMap(({ name }) => this.#byName.get(name) ?? []);
+    this.#byName = new Map(ordered.map((state) => [state.instance.name, state]));
+    this.#host.onChange?.();
+  }
+
+  /** Stops an instance's process gracefully and starts a new one, unless `isCancelled` by then. */
+  async replace(name: string, isCancelled = () => false): Promise<void> {
+    const state = this.#byName.get(name);
+    if (state === undefined || state.isStopping) return;
+    await this.#stop([state], "together");
+    if (isCancelled()) return;
+    this.#deps.log.info("component is replaced", { component: name });
+    this.#launch(state);
+  }
+
+  async stopAll(): Promise<void> {
+    await this.#stop(this.#all(), "together");
+    this.#host.onChange?.();
+  }
+
+  /** Leaves the processes running for another pool, and starts nothing any more. */
+  abandon(): void {
+    for (const state of this.#all()) state.isStopping = true;
+  }
+
+  statuses(): ComponentStatus[] {
+    const areStandbysExpected = this.#deps.clock.monotonic() < (this.#standbysExpectedBy ?? -Infinity);
+    return this.#all().map((state) => statusOf(state, areStandbysExpected));
+  }
+
+  report(report: Report & { readonly name: string; readonly pid: number }): void {
+    const state = this.#byName.get(report.name);
+    const result = state === undefined ? "stale" : recordReport(state, report, this.#deps.clock.monotonic());
+    if (result === "became ready") this.#deps.log.info("component is ready", { component: report.name });
+    if (result !== "stale") this.#startWave();
+  }
+
+  exited(name: string, { pid, code, signal }: Exit): void {
+    const { clock, timers, log } = this.#deps;
+    const state = this.#byName.get(name);
+    if (state === undefined) return;
+    const decision = recordExit(state, { pid, code }, this.#all(), clock.monotonic());
+    if (decision.action === "stale") return;
+    this.#host.onChange?.();
+    if (decision.action === "removed") {
+      log.info("a member was removed from the store", { component: name });
+      this.#host.onMemberRemoved?.(state.instance);
+    }
+    if (decision.action !== "restart") return;
+    this.#host.onEnded?.(state.instance);
+    log.warn("component ended, restarting", {
+      component: name,
+      code: code ?? null,
+      signal: signal ?? null,
+      ranMs: Math.round(decision.ranMs),
+      delayMs: decision.delayMs,
+    });
+    timers.schedule(decision.delayMs, () => {
+      if (needsRestart(state)) this.#launch(state);
+    });
+  }
+
+  #all(): InstanceState[] {
+    return [...this.#byName.values()];
+  }
+
+  #add(instance: Instance, isDeferred = false): InstanceState {
+    const state = initialState(instance, isDeferred);
+    this.#byName.set(instance.name, state);
+    return state;
+  }
+
+  /** @param wave the index of the last wave to start; by default the one that is due */
+  #startWave(wave?: number): void {
+    for (const state of dueToStart(this.#all(), wave)) this.#launch(state);
+    this.#scheduleStandbys(wave);
+  }
+
+  #scheduleStandbys(wave: number | undefined): void {
+    const { clock, timers } = this.#deps;
+    const deferred = this.#all().filter(({ isDeferred }) => isDeferred);
+    if (deferred.length === 0) return;
+    const now = clock.monotonic();
+    if (areStandbysDue(this.#all())) this.#standbysExpectedBy ??= now + standbyPatienceMs(now - this.#startedAt);
+    if (this.#areStandbysScheduled || !areStandbysDue(this.#all(), wave)) return;
+    this.#areStandbysScheduled = true;
+    timers.schedule(standbyDelayMs, () => {
+      for (const state of deferred.filter(awaitsFirstStart)) this.#launch(state);
+    });
+  }
+
+  #launch(state: InstanceState): void {
+    recordStart(state, this.#host.spawn(state.instance), this.#deps.clock.monotonic());
+    this.#host.onChange?.();
+  }
+
+  async #stop(states: readonly InstanceState[], pace: Pace): Promise<void> {
+    for (const state of states) state.isStopping = true;
+    for (const batch of stopBatches(states, pace)) {
+      await this.#host.end(batch.filter(({ pid }) => pid !== null).map(({ instance }) => instance).reverse());
+    }
+  }
+}
+
+function statusOf(state: InstanceState, areStandbysExpected: boolean): ComponentStatus {
+  const { instance, pid, report: { ready, role, detail }, isStopping } = state;
+  const isFirstStart = state.isDeferred && state.readyAfterMs === null && state.restarts === 0 && !isStopping;
+  return {
+    name: instance.name,
+    kind: instance.kind,
+    node: instance.worker?.node ?? null,
+    pid,
+    address: instance.address,
+    role,
+    detail: state.isDeferred && awaitsFirstStart(state) ? "a standby: starts once the cluster is ready" : detail,
+    ready,
+    state: isStopping ? "stopped" : pid === null ? "waiting" : ready ? "ready" : "starting",
+    restarts: state.restarts,
+    readyAfterMs: state.readyAfterMs,
+    ...(state.isInherited ? { inherited: true } : {}),
+    ...(isFirstStart && areStandbysExpected ? { imminent: true } : {}),
+  };
+}

@@ -1,0 +1,88 @@
+import assert from "node:assert/strict";
+import type { Log, Timers } from "../../../platform/mod.ts";
+import { standbyDelayMs } from "../../model/supervision.ts";
+import { processesOf } from "../../model/topology.ts";
+import { specText } from "../../testing.ts";
+import { InstancePool } from "./pool.ts";
+
+const standbys = ["controller-manager-1", "controller-manager-2", "scheduler-1", "scheduler-2"];
+
+function deferringPool() {
+  const pending: { delayMs: number; run: () => void }[] = [];
+  const timers: Timers = {
+    schedule(delayMs, run) {
+      pending.push({ delayMs, run });
+      return { cancel() {} };
+    },
+    sleep: () => assert.fail("the pool does not sleep"),
+  };
+  const log: Log = { debug() {}, info() {}, warn() {}, error: assert.fail, with: () => log };
+  let nowMs = 0;
+  const clock = { now: () => nowMs, monotonic: () => nowMs };
+  let lastPid = 0;
+  const pool = new InstancePool({ spawn: () => ++lastPid, end: async () => {} }, { clock, timers, log });
+  pool.start(processesOf(JSON.parse(specText("demo", { controlPlanes: 3, workers: 1 }))), [], true);
+  const names = (isWanted: Parameters<ReturnType<typeof pool.statuses>["filter"]>[0]) =>
+    pool.statuses().filter(isWanted).map(({ name }) => name);
+  return {
+    pool,
+    advance: (ms: number) => void (nowMs += ms),
+    unstarted: () => names(({ pid }) => pid === null),
+    imminent: () => names(({ imminent }) => imminent),
+    fire(isDue: (delayMs: number) => boolean): void {
+      for (const { delayMs, run } of [...pending]) if (isDue(delayMs)) run();
+    },
+    /** Reports every running instance as ready, wave after wave. */
+    settle(): void {
+      for (let wave = 0; wave < 3; wave++) {
+        for (const { name, pid } of pool.statuses()) {
+          if (pid !== null) pool.report({ name, pid, ready: true, role: "", detail: "" });
+        }
+      }
+    },
+  };
+}
+
+Deno.test("deferred standbys start a moment after all else is ready, and are announced until they are ready", () => {
+  const { unstarted, imminent, fire, settle } = deferringPool();
+  assert.deepEqual(imminent(), []);
+  settle();
+  assert.deepEqual([unstarted(), imminent()], [standbys, standbys]);
+  fire((delayMs) => delayMs === standbyDelayMs);
+  assert.deepEqual([unstarted(), imminent()], [[], standbys]);
+  settle();
+  assert.deepEqual(imminent(), []);
+});
+
+Deno.test("deferred standbys start in the end although nothing becomes ready, and nobody waits for them", () => {
+  const { unstarted, imminent, fire } = deferringPool();
+  fire(() => true);
+  fire((delayMs) => delayMs === standbyDelayMs);
+  assert.deepEqual([unstarted(), imminent()], [[], []]);
+});
+
+Deno.test("deferred standbys that hang are waited for only as long as the others took to start", () => {
+  const { imminent, advance, settle } = deferringPool();
+  advance(20_000);
+  settle();
+  advance(19_999);
+  assert.deepEqual(imminent(), standbys);
+  advance(1);
+  assert.deepEqual(imminent(), []);
+});
+
+Deno.test("deferred standbys do not start in a cluster that was stopped meanwhile", async () => {
+  const { pool, unstarted, imminent, fire, settle } = deferringPool();
+  settle();
+  await pool.stopAll();
+  fire(() => true);
+  assert.deepEqual([unstarted(), imminent()], [standbys, []]);
+});
+
+Deno.test("nobody waits for a deferred standby that has crashed", () => {
+  const { pool, imminent, fire, settle } = deferringPool();
+  settle();
+  fire((delayMs) => delayMs === standbyDelayMs);
+  pool.exited("scheduler-1", { pid: pool.statuses().find(({ name }) => name === "scheduler-1")?.pid ?? 0, code: 1 });
+  assert.deepEqual(imminent(), standbys.filter((name) => name !== "scheduler-1"));
+});

@@ -1,0 +1,129 @@
+import { Mutex, poll } from "../../../platform/async/mod.ts";
+import { ClockSteps, type Component, type Listener, type Platform } from "../../../platform/mod.ts";
+import { createFaultPublisher, encodeTable, type FaultTable, noFaults } from "../faults/mod.ts";
+import { layout } from "../../directory/mod.ts";
+import { writeTextAtomic } from "../../system/mod.ts";
+import { type Instance, memoryCheckMs, type Pace } from "../../model/mod.ts";
+import { encodeControl } from "./control.ts";
+import { controlHandler } from "./control_server.ts";
+import type { Inherited } from "./handover.ts";
+import { ProcessHost, type ProcessHostConfig } from "./process_host.ts";
+import { heartbeatMs } from "./watchdog.ts";
+
+/** In a rolling restart, each component gets this long to become ready before the next one is restarted. */
+const readyAgainMs = 30_000;
+const readyPollMs = 25;
+const logCheckMs = 30_000;
+/** Time for the response to `shutdown` to be sent before the process exits. */
+const lastResponseMs = 20;
+
+export interface SupervisorConfig extends ProcessHostConfig {
+  /** The instances that should run. Called at the start, and whenever the cluster's spec has changed. */
+  readonly wanted: () => readonly Instance[];
+  /** The processes that the previous supervisor started. */
+  readonly inherited?: readonly Inherited[];
+  /** Standbys start when the cluster is ready without them. */
+  readonly defersStandbys?: boolean;
+  /** Cleans up after instances that are no longer wanted. */
+  readonly cleanUp?: () => Promise<void>;
+  /** Brings the paths to other clusters' pods up to date. */
+  readonly relink?: () => Promise<void>;
+}
+
+export interface Supervisor extends Component {
+  readonly stopped: Promise<void>;
+  /** Starts and stops components to match the spec. */
+  reload(): Promise<void>;
+  /** Restarts every component, because something that they read at their start has changed. */
+  restart(pace: Pace): Promise<void>;
+}
+
+/**
+ * Starts every component, restarts those that exit, hang or spin, and reports their status. It holds no cluster state:
+ * if it is killed the components keep running, and `cluster start` finds them by `run/state.json`.
+ */
+export function startSupervisor(
+  config: SupervisorConfig,
+  deps: Pick<Platform, "clock" | "timers" | "network" | "log">,
+): Supervisor {
+  const { timers, network } = deps;
+  const host = new ProcessHost(config, deps);
+  const { pool } = host;
+  const stopped = Promise.withResolvers<void>();
+  let stopping: Promise<void> | null = null;
+  let listener: Listener | null = null;
+  const changes = new Mutex();
+  const steps = new ClockSteps(deps.clock);
+  const saveFaults = (table: FaultTable) =>
+    writeTextAtomic(`${config.dataDirectory}/${layout.faults}`, encodeTable(table));
+  const faults = createFaultPublisher({ save: saveFaults }, { timers, encode: encodeControl });
+  const stopAll = () => stopping ??= host.stopAll();
+  const replace = (name: string) => pool.replace(name, () => stopping !== null);
+
+  /** Runs changes one at a time, and none once the supervisor is stopping. */
+  function serialized(change: () => Promise<void>): Promise<void> {
+    return changes.run(() => stopping === null ? change() : undefined);
+  }
+
+  function reload(): Promise<void> {
+    return serialized(async () => {
+      await pool.reconcile(config.wanted());
+      await config.cleanUp?.();
+    });
+  }
+
+  async function restart(pace: Pace): Promise<void> {
+    const running = pool.statuses().filter(({ pid }) => pid !== null).map(({ name }) => name);
+    if (pace === "together") return void await Promise.all(running.map(replace));
+    for (const name of running) {
+      await replace(name);
+      const isSettled = () =>
+        !pool.statuses().some((each) => each.name === name && !each.ready && each.state !== "stopped");
+      await poll(deps, { timeoutMs: readyAgainMs, intervalMs: readyPollMs }, isSettled);
+    }
+  }
+
+  async function close(): Promise<void> {
+    await listener?.close();
+    stopped.resolve();
+  }
+
+  function every(periodMs: number, work: () => void): void {
+    timers.schedule(periodMs, () => {
+      work();
+      if (stopping === null) every(periodMs, work);
+    });
+  }
+
+  async function start(): Promise<void> {
+    await saveFaults(noFaults); // Faults do not outlive a supervisor.
+    const accept = controlHandler({
+      host,
+      faults,
+      steps,
+      reload,
+      relink: () => serialized(async () => await config.relink?.()),
+      replace: (name) => serialized(() => replace(name)),
+      async shutdown(respond) {
+        await stopAll();
+        respond();
+        timers.schedule(lastResponseMs, close);
+      },
+    }, deps);
+    listener = await network.frames.listen(`unix:${layout.control}`, {}, accept);
+    host.start(config.wanted(), config.inherited ?? [], config.defersStandbys === true);
+    every(logCheckMs, () => host.truncateLargeLogs());
+    host.checkMemory();
+    every(memoryCheckMs, () => host.checkMemory());
+    every(heartbeatMs, () => host.checkHealth());
+    every(heartbeatMs, () => steps.totalMs());
+  }
+
+  return {
+    ready: start(),
+    stopped: stopped.promise,
+    reload,
+    restart: (pace) => serialized(() => restart(pace)),
+    stop: () => stopAll().then(close),
+  };
+}

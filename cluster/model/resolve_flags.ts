@@ -1,0 +1,65 @@
+import { dashed } from "../../base/values/mod.ts";
+import type { Flags } from "./flag_types.ts";
+import { workerName } from "./addresses.ts";
+import type { ClusterSpec } from "./spec.ts";
+import type { Configuration, NodeSettings } from "./extras.ts";
+
+/**
+ * The value of each flag of `up`, and its origin: `--workers`, `SAUROPOD_WORKERS`, `cluster.yaml, line 7` or `default`.
+ */
+export interface Resolved {
+  readonly values: Readonly<Record<string, unknown>>;
+  readonly origins: Readonly<Record<string, string>>;
+}
+
+export const byDefault = "default";
+
+/** Flags win over the environment, that over the file, and that over defaults. @param given with defaults in it */
+export function resolve(
+  fields: Flags,
+  given: Readonly<Record<string, unknown>>,
+  sources: ReadonlyMap<string, "flag" | "environment">,
+  read: { readonly file: string; readonly configuration: Configuration } | null,
+): Resolved {
+  const values: Record<string, unknown> = { ...given };
+  const origins: Record<string, string> = {};
+  const { nodes = [], values: said } = read?.configuration ?? {};
+  const counts: Readonly<Record<string, number>> = nodes.length === 0 ? {} : {
+    workers: nodes.filter((node) => !node.isHollow).length,
+    hollowNodes: nodes.filter((node) => node.isHollow).length,
+  };
+  for (const [name, { variable }] of Object.entries(fields)) {
+    const [source, here, count] = [sources.get(name), said?.get(name), counts[name]];
+    if (source !== undefined) origins[name] = source === "flag" ? `--${dashed(name)}` : variable ?? source;
+    else if (count !== undefined) [values[name], origins[name]] = [count, `${read?.file}, nodes`];
+    else if (here !== undefined) [values[name], origins[name]] = [here.value, `${read?.file}, line ${here.line}`];
+    else origins[name] = byDefault;
+  }
+  // An autoscaled cluster begins small, but with a worker for its add-ons.
+  if (values.maxWorkers !== undefined && origins.workers === byDefault) values.workers = values.minWorkers || 1;
+  return { values, origins };
+}
+
+/** As many nodes as there are: a flag may have said another number than the file, and `scale` another since. */
+export function alignNodes(
+  nodes: readonly NodeSettings[],
+  { workers, hollowNodes }: { readonly workers: number; readonly hollowNodes: number },
+): readonly NodeSettings[] {
+  if (nodes.length === 0) return nodes;
+  const these = (isHollow: boolean, length: number) => {
+    const said = nodes.filter((node) => node.isHollow === isHollow);
+    return Array.from({ length }, (_, i) => said[i] ?? { isHollow, labels: {}, taints: [] });
+  };
+  return [...these(false, workers), ...these(true, hollowNodes)];
+}
+
+/** Returns the settings of the nodes that have any, by node name. */
+export function settingsByName(
+  nodes: readonly NodeSettings[],
+  spec: Pick<ClusterSpec, "workerNames"> = {},
+): ReadonlyMap<string, NodeSettings> {
+  const named = (isHollow: boolean, nameOf: (number: number) => string) =>
+    nodes.filter((node) => node.isHollow === isHollow).map((node, i) => [nameOf(i + 1), node] as const);
+  const all = [...named(false, (number) => workerName(spec, number)), ...named(true, (number) => `hollow-${number}`)];
+  return new Map(all.filter(([, { labels, taints }]) => Object.keys(labels).length + taints.length > 0));
+}

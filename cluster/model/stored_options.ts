@@ -1,0 +1,37 @@
+/** The options of `up` as the spec stores them. */
+import type { FeatureGate } from "../../api/feature_gates.ts";
+import type { CompactionPolicy } from "../../store/mod.ts";
+
+/** These are the entries of `clusterOptions` with `isStored`, whose help explains them. */
+export interface StoredOptions {
+  readonly allInOne?: boolean;
+  readonly allocateNodeCidrs?: boolean;
+  readonly isolateNodes?: boolean;
+  readonly listen?: string;
+  readonly tlsSan?: readonly string[];
+  readonly virtualIp?: string;
+  readonly leaseCheckpoints?: boolean;
+  readonly controllers?: readonly string[];
+  readonly featureGates?: readonly FeatureGate[];
+  readonly evictionHard?: string;
+}
+
+/** The apiserver options as the spec stores them. */
+export interface ApiServerOptions {
+  readonly encryption?: true;
+  readonly audit?: true;
+  readonly authentication?: true;
+  readonly tokens?: true;
+  readonly tokenWebhook?: true;
+  readonly eventTtlMs?: number;
+  readonly admissionPlugins?: { readonly enable: readonly string[]; readonly disable: readonly string[] };
+}
+
+/** The store options as the spec stores them. An absent one has its default. */
+export interface StoreOptions {
+  readonly compaction?: CompactionPolicy;
+  /** Null: no quota. */
+  readonly quotaBytes?: number | null;
+  /** Between two comparisons of the members' data; 0: there is none. */
+  readonly corruptCheckMs?: number;
+}

@@ -1,0 +1,168 @@
+/** Whether the cluster of a backup can run on this machine, and with which spec. Nothing here changes anything. */
+import { omitUndefined } from "../../../base/objects.ts";
+import { chooseRuntime } from "../../host/runtime/mod.ts";
+import { storeIdOf } from "../../host/store_client/mod.ts";
+import { failedError } from "../../system/mod.ts";
+import { toolPlatform } from "../../host/access/mod.ts";
+import { checkListen, findCriAddress } from "../lifecycle/mod.ts";
+import { requireOthersStopped } from "../machines/mod.ts";
+import {
+  clusterCidr,
+  type ClusterSpec,
+  hasPodNetwork,
+  isRootless,
+  recoveredRoster,
+  runtimeOf,
+  serviceCidr,
+  withMachine,
+} from "../../model/mod.ts";
+import {
+  linkWith,
+  overlap,
+  readRoutedCidrs,
+  reserveSlice,
+  whyNotFree,
+  whyNotHoldable,
+} from "../../host/network/mod.ts";
+import { clusterNames, readSpec } from "../../directory/mod.ts";
+import { backupDirectory, scheduledBackups } from "./schedule.ts";
+
+export interface Destination {
+  readonly name: string;
+  /** The cluster that is replaced. */
+  readonly present: ClusterSpec | null;
+  /** The address for other machines, in the place of the backup's. */
+  readonly listen: string | undefined;
+  readonly tell: (line: string) => void;
+}
+
+/** @throws CliError */
+export async function adaptSpec(saved: ClusterSpec, destination: Destination): Promise<ClusterSpec> {
+  const { name, present } = destination;
+  const listen = listenAddressFor(saved, destination);
+  const isolated = omitUndefined({ ...saved, ...await isolationFor(saved) });
+  const spec = omitUndefined({
+    ...isolated,
+    name,
+    // A member of the former store, should one still run somewhere, is refused.
+    storeId: crypto.randomUUID(),
+    listen,
+    // The restore decides this machine's address, and removes all other machines.
+    addressChanges: undefined,
+    virtualIp: await virtualIpFor(isolated, listen, destination),
+    ...await survivingSettings(saved, destination),
+  });
+  await requireFreeAddresses(spec, present);
+  // A store that is restored here replaces the one of all machines, which must not be a working one.
+  for (const each of [present, listen === undefined ? null : saved]) {
+    if (each !== null) await requireOthersStopped(each, toolPlatform(), present?.listen);
+  }
+  return asOnlyMachine(spec, storeIdOf(saved));
+}
+
+/** The one list of the settings that a restore does not simply take from the backup (docs/backup-and-upgrade.md). */
+async function survivingSettings(saved: ClusterSpec, { name, present, tell }: Destination) {
+  const isSameCluster = present?.clusterId === saved.clusterId;
+  return {
+    // The context's name follows from it, and `kind delete cluster` must not come to own another's cluster.
+    kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
+    // A copy of a hub must not manage the original's members.
+    federation: isSameCluster ? present.federation : name === saved.name ? saved.federation : undefined,
+    // Kubeconfigs that were handed out stay valid.
+    port: isSameCluster ? present.port : saved.port,
+    backupSchedule: present !== null ? present.backupSchedule : await resumedSchedule({ ...saved, name }, tell),
+  };
+}
+
+/** The schedule may have been changed since the backup, and its older `keep` must not remove what a later one kept. */
+async function resumedSchedule(spec: ClusterSpec, tell: Destination["tell"]): Promise<ClusterSpec["backupSchedule"]> {
+  const { length } = await scheduledBackups(spec);
+  if (!spec.backupSchedule) {
+    if (length > 0) tell("The backup is from a time without a backup schedule: backup schedule sets one again");
+    return spec.backupSchedule;
+  }
+  const keep = Math.max(spec.backupSchedule.keep, length);
+  tell(`The backup's schedule applies again, and keeps ${keep} backups in ${backupDirectory(spec)}`);
+  return { ...spec.backupSchedule, keep };
+}
+
+function listenAddressFor(saved: ClusterSpec, { listen, present, tell }: Destination): string | undefined {
+  if (listen !== undefined) {
+    checkListen(listen, present === null ? saved.port : undefined);
+    return listen;
+  }
+  const known = [saved.listen, present?.clusterId === saved.clusterId ? present.listen : undefined];
+  const kept = known.find((address) => address !== undefined && linkWith(address) !== undefined);
+  if (saved.listen !== undefined && kept === undefined) {
+    tell(
+      `This machine does not have the address ${saved.listen}: other machines can join only after a restore with --listen`,
+    );
+  }
+  return kept;
+}
+
+/** A copy of a cluster must not take the address from the original. */
+async function virtualIpFor(
+  spec: ClusterSpec,
+  listen: string | undefined,
+  { present, tell }: Destination,
+) {
+  const { virtualIp, port } = spec;
+  if (virtualIp === undefined || listen === undefined) return undefined;
+  const reason = isRootless(spec)
+    ? "only root can hold it"
+    : present?.virtualIp === virtualIp
+    ? whyNotHoldable(virtualIp, listen)
+    : await whyNotFree(virtualIp, listen, port);
+  if (reason === null) return virtualIp;
+  tell(`The restored cluster does without its virtual IP ${virtualIp}: ${reason}`);
+  return undefined;
+}
+
+/** As after `recover`: the cluster's other control-plane machines no longer belong to it. */
+function asOnlyMachine(spec: ClusterSpec, formerStoreId: string): ClusterSpec {
+  const { roster, machineId = "", listen = "127.0.0.1", port } = spec;
+  if (roster === undefined) return spec;
+  const moved = withMachine(roster, machineId, { address: listen, apiPort: port });
+  const { isRemoved: _, ...kept } = spec;
+  const formerStoreIds = [...spec.formerStoreIds ?? [], formerStoreId];
+  return { ...kept, formerStoreIds, roster: recoveredRoster(moved, machineId, Date.now()) };
+}
+
+/** Root may restore an ordinary user's backup, and the other way round. */
+async function isolationFor(saved: ClusterSpec) {
+  if (!hasPodNetwork(saved)) return {};
+  const { obstacles, isRootless, hasNftables } = await chooseRuntime(saved.runtime);
+  const { usesCriSocket } = runtimeOf(saved);
+  if (isRootless && (usesCriSocket || saved.cni !== undefined)) {
+    throw failedError("The backup's cluster uses a CRI runtime or CNI plug-ins, which need root");
+  }
+  if (obstacles.length > 0) {
+    throw failedError("The backup's cluster runs containers, which cannot run here", { hint: obstacles.join(". ") });
+  }
+  if (usesCriSocket) await findCriAddress(saved.criAddress);
+  return { enclosed: isRootless || undefined, proxyMode: hasNftables ? saved.proxyMode : undefined };
+}
+
+/** Objects and certificates hold the cluster's addresses, so it cannot take others. */
+async function requireFreeAddresses(spec: ClusterSpec, present: ClusterSpec | null): Promise<void> {
+  const taken = (range: string, user: string, hint: string) =>
+    failedError(`The backup's cluster has the addresses ${range}, which ${user} uses`, { hint });
+  const block = `127.${spec.slice}.0.0/16`;
+  for (const other of await clusterNames()) {
+    if (other === spec.name || (await readSpec(other))?.slice !== spec.slice) continue;
+    throw taken(block, `cluster "${other}"`, `remove that one, or restore over it: --name ${other} --replace`);
+  }
+  if (present?.slice !== spec.slice) {
+    using reservation = reserveSlice(spec.slice);
+    if (reservation === null) throw taken(block, "a cluster of another home or user", "stop that one first");
+  }
+  if (!hasPodNetwork(spec) || isRootless(spec)) return;
+  const rangesOf = (each: ClusterSpec) => [clusterCidr(each), serviceCidr(each)];
+  const own = present === null || !hasPodNetwork(present) ? [] : rangesOf(present);
+  // A broader route, such as a VPN's, yields to the cluster's.
+  const routed = (await readRoutedCidrs())
+    .filter((route) => Number(route.split("/")[1]) >= 16 && !own.some((range) => overlap(range, route)));
+  const range = rangesOf(spec).find((each) => routed.some((route) => overlap(route, each)));
+  if (range !== undefined) throw taken(range, "this machine", "ip route show table all says for what");
+}

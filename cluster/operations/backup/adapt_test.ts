@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import type { ClusterSpec } from "../../model/spec.ts";
+import { parseSpec } from "../../directory/spec_file.ts";
+import { ScratchHome, specText } from "../../testing.ts";
+import { adaptSpec } from "./adapt.ts";
+
+Deno.test("adaptSpec() keeps the virtual IP unless the restored cluster is rootless, and cannot hold it", async () => {
+  using _home = new ScratchHome({});
+  using stack = new DisposableStack();
+  const [listen, virtualIp] = ["192.0.2.1", "192.0.2.100"];
+  const link = { name: "eth0", address: listen, cidr: `${listen}/24`, mac: "02:00:00:00:00:01" };
+  stack.adopt(Deno.networkInterfaces, (real) => void Object.assign(Deno, { networkInterfaces: real }));
+  Object.assign(Deno, { networkInterfaces: () => [link] });
+  for (const [isolation, expected] of [[{}, virtualIp], [{ enclosed: true }, undefined]] as const) {
+    const saved = parseSpec(specText("a", { listen, virtualIp, ...isolation }), "");
+    // In place, nothing is asked of the network.
+    const restored = await adaptSpec(saved, { name: "a", present: saved, listen: undefined, tell() {} });
+    assert.equal(restored.virtualIp, expected);
+  }
+});
+
+Deno.test("adaptSpec() keeps the backup schedule in force, and never resumes one that would remove backups", async () => {
+  const files = [1, 2, 3].map((day) => [`.backups/a/c-2026-01-0${day}T00.00.00Z.backup`, ""]);
+  using _home = new ScratchHome(Object.fromEntries(files));
+  const withKeep = (keep?: number) =>
+    parseSpec(specText("a", { slice: 199, ...keep && { backupSchedule: { everyMs: 60_000, keep } } }), "");
+  const keepAfter = async (saved: ClusterSpec, present: ClusterSpec | null) =>
+    (await adaptSpec(saved, { name: "a", present, listen: undefined, tell() {} })).backupSchedule?.keep;
+  assert.equal(await keepAfter(withKeep(), withKeep(5)), 5);
+  assert.equal(await keepAfter(withKeep(1), withKeep(5)), 5);
+  assert.equal(await keepAfter(withKeep(1), withKeep()), undefined);
+  assert.equal(await keepAfter(withKeep(1), null), 3);
+});

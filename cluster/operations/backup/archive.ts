@@ -1,0 +1,162 @@
+/** Writing and reading the file as a whole: its first entries, and the digest at its end. */
+import { createHash } from "node:crypto";
+import { record } from "../../../api/json_value.ts";
+import { concatBytes, equalBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
+import {
+  blockBytes,
+  encodeEntry,
+  paddingOf,
+  plainEntry,
+  tarEnd,
+  TarError,
+  TarReader,
+  type TarSink,
+} from "../../../containers/mod.ts";
+import { type CliError, failedError, fieldsOf, writeAll } from "../../system/mod.ts";
+import { type ClusterSpec, ownMachine } from "../../model/mod.ts";
+import { parseSpec } from "../../directory/mod.ts";
+import { entryNames, formatVersion, isManifest, type Manifest, maxDocumentBytes } from "./format.ts";
+import { EntryChecker } from "./unpack.ts";
+
+export const chunkBytes = 1024 * 1024;
+/** The digest's header and block, and the end of the archive. */
+const trailerBytes = 2 * blockBytes + tarEnd.length;
+
+/** The bytes from `start` up to `end`. Each chunk is overwritten by the next. */
+export function* chunksOf(path: string, start = 0, end = Infinity): Generator<Uint8Array> {
+  using file = Deno.openSync(path);
+  const buffer = new Uint8Array(chunkBytes);
+  for (let at = file.seekSync(start, Deno.SeekMode.Start); at < end;) {
+    const count = file.readSync(buffer.subarray(0, Math.min(buffer.length, end - at)));
+    if (count === null) return;
+    at += count;
+    yield buffer.subarray(0, count);
+  }
+}
+
+function headerOf(path: string, sizeBytes: number): Uint8Array {
+  return encodeEntry(plainEntry({ path, kind: "file", mode: 0o600, sizeBytes }));
+}
+
+function wholeEntry(path: string, text: string): Uint8Array {
+  const bytes = utf8(text);
+  return concatBytes([headerOf(path, bytes.length), bytes, new Uint8Array(paddingOf(bytes.length))]);
+}
+
+export function appendDocument(file: Deno.FsFile, path: string, value: Manifest | ClusterSpec): void {
+  writeAll(file, wholeEntry(path, JSON.stringify(value, null, 2) + "\n"));
+}
+
+export async function appendStream(
+  file: Deno.FsFile,
+  { path, sizeBytes }: { readonly path: string; readonly sizeBytes: number },
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+): Promise<void> {
+  writeAll(file, headerOf(path, sizeBytes));
+  let written = 0;
+  for await (const chunk of chunks) {
+    writeAll(file, chunk);
+    written += chunk.length;
+  }
+  if (written !== sizeBytes) throw failedError(`${path} changed while it was saved`, { hint: "repeat the command" });
+  writeAll(file, new Uint8Array(paddingOf(sizeBytes)));
+}
+
+function trailerFor(digest: string): Uint8Array {
+  return concatBytes([wholeEntry(entryNames.digest, `${digest}\n`), tarEnd]);
+}
+
+/** Ends the archive, and makes it durable. */
+export function seal(path: string): void {
+  const hash = createHash("sha256");
+  for (const chunk of chunksOf(path)) hash.update(chunk);
+  using file = Deno.openSync(path, { append: true });
+  writeAll(file, trailerFor(hash.digest("hex")));
+  file.syncSync();
+}
+
+/** Whether the file begins as backups of every format do. */
+export function looksLikeBackup(path: string): boolean {
+  const [head = new Uint8Array()] = chunksOf(path, 0, entryNames.manifest.length + 1);
+  return fromUtf8(head) === `${entryNames.manifest}\0`;
+}
+
+function unreadable(path: string, why: string, hint?: string): CliError {
+  return failedError(`Cannot restore from ${path}: ${why}`, { hint });
+}
+
+/** Hands every entry before the digest to `sink`, and then checks the digest. @throws CliError */
+export function readArchive(path: string, sink: TarSink): void {
+  const end = Deno.statSync(path).size - trailerBytes;
+  const hash = createHash("sha256");
+  const reader = new TarReader(sink);
+  try {
+    for (const chunk of chunksOf(path, 0, end)) {
+      hash.update(chunk);
+      reader.write(chunk);
+    }
+    reader.finish();
+  } catch (error) {
+    if (!(error instanceof TarError)) throw error;
+    throw unreadable(path, `it is damaged or cut short (${error.message})`);
+  }
+  const [trailer = new Uint8Array()] = chunksOf(path, Math.max(0, end));
+  if (!equalBytes(trailer, trailerFor(hash.digest("hex")))) {
+    throw unreadable(path, "it is damaged or cut short (its checksum is wrong)");
+  }
+}
+
+export interface Backup {
+  readonly path: string;
+  readonly manifest: Manifest;
+  readonly spec: ClusterSpec;
+}
+
+/** Checks every byte and every name of a backup, and writes nothing. @throws CliError */
+export function verifyBackup(path: string): Backup {
+  if (!Deno.statSync(path).isFile || !looksLikeBackup(path)) {
+    throw unreadable(path, "it is not a backup of a cluster", "for a snapshot of the store, use snapshot restore");
+  }
+  const documents = new Map<string, Uint8Array[]>([[entryNames.manifest, []], [entryNames.spec, []]]);
+  const textOf = (name: string) => fromUtf8(concatBytes(documents.get(name) ?? []));
+  const checker = new EntryChecker();
+  let current = "";
+  readArchive(path, {
+    entry(entry) {
+      checker.check(entry);
+      current = entry.path;
+      if (documents.has(current) && entry.sizeBytes > maxDocumentBytes) throw new TarError(`${current} is too large`);
+    },
+    data: (_offset, bytes) => void documents.get(current)?.push(bytes.slice()),
+    end() {
+      // Before the next entry, which a later format may name and order differently.
+      if (current === entryNames.manifest) requireKnownFormat(path, fieldsOf(textOf(current)));
+    },
+  });
+  const manifest = fieldsOf(textOf(entryNames.manifest));
+  if (!isManifest(manifest)) throw unreadable(path, `its ${entryNames.manifest} is invalid`);
+  const required = [entryNames.spec, entryNames.store, "pki/ca.crt", ...manifest.withImages ? [entryNames.images] : []];
+  const missing = required.find((name) => !checker.has(name));
+  if (missing !== undefined) throw unreadable(path, `it has no ${missing}`);
+  const spec = parseSpec(textOf(entryNames.spec), `${entryNames.spec} of ${path}`);
+  if (!hasSafeNames(spec)) throw unreadable(path, `its ${entryNames.spec} is invalid`);
+  return { path, manifest, spec };
+}
+
+function requireKnownFormat(path: string, manifest: unknown): void {
+  const { format } = record(manifest);
+  if (typeof format !== "number" || format <= formatVersion) return;
+  throw unreadable(path, `its format is ${format}, and this version reads ${formatVersion}`, "install a newer version");
+}
+
+/** These fields become parts of paths. */
+function hasSafeNames({ clusterId, workerNames = [], workerNumbers = [], ports = [], ...spec }: ClusterSpec): boolean {
+  if (![workerNames, workerNumbers, ports].every(Array.isArray)) return false;
+  const addresses = ports.flatMap((each) => [record(each).listenAddress, record(each).hostPort]);
+  const own = ownMachine(spec);
+  const joined = spec.joined === undefined ? [] : [spec.joined.node, spec.joined.number];
+  const numbered = [...own?.controlPlanes ?? [], ...own?.members.map(({ number }) => number) ?? [], ...joined];
+  const parts = [clusterId, spec.firstControlPlanes ?? 1, ...workerNames, ...workerNumbers, ...addresses, ...numbered];
+  return parts.every((each) => /^[a-z0-9][a-z0-9.-]*$/.test(String(each))) && spec.slice <= 255 &&
+    (spec.joined === undefined || own !== undefined) && spec.store === undefined;
+}

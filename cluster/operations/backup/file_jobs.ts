@@ -1,0 +1,53 @@
+/** The steps that touch files of pods. A rootless cluster's can be read and given their owners only in a user namespace. */
+import { errorMessage } from "../../../base/errors.ts";
+import { loadArchives } from "../../../platform/deno/mod.ts";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import { failedError, writeAll } from "../../system/mod.ts";
+import { type ClusterSpec, isRootless } from "../../model/mod.ts";
+import { denoRun, ownProgram } from "../../directory/mod.ts";
+import { findIdMappings, inUserNamespace } from "../../host/rootless/mod.ts";
+import { readArchive } from "./archive.ts";
+import { fingerprint, pack } from "./pack.ts";
+import { TreeWriter } from "./unpack.ts";
+
+export interface FileJob {
+  /** `pack` appends to the file. */
+  readonly action: "fingerprint" | "pack" | "unpack";
+  readonly directory: string;
+  readonly file: string;
+}
+
+/** @returns the fingerprint of the directory; after `unpack`, a sentence about what was left out, or null */
+export async function runFileJob(spec: ClusterSpec, job: FileJob): Promise<string | null> {
+  // A scheduled backup runs in the cluster's own user namespace.
+  if (!isRootless(spec) || Deno.uid() === 0) return await runHere(job);
+  const command = denoRun(ownProgram, [], ownProgram.file("cluster/entry/backup_files.ts"), JSON.stringify(job));
+  const { program, args } = inUserNamespace(command, (await findIdMappings()).ids);
+  const { success, stdout, stderr } = await new Deno.Command(program, { args: [...args] }).output();
+  if (!success) throw failedError(fromUtf8(stderr).trim() || `The process that copies ${job.directory} was killed`);
+  return JSON.parse(fromUtf8(stdout));
+}
+
+/** The process that {@linkcode runFileJob} starts. @returns its exit code */
+export async function fileJobMain(job: FileJob): Promise<number> {
+  try {
+    console.log(JSON.stringify(await runHere(job)));
+    return 0;
+  } catch (error) {
+    console.error(errorMessage(error));
+    return 1;
+  }
+}
+
+async function runHere({ action, directory, file }: FileJob): Promise<string | null> {
+  using held = new DisposableStack();
+  const tree = held.adopt((await loadArchives()).openTree(directory), (each) => each.close());
+  if (action === "fingerprint") return fingerprint(tree);
+  if (action === "pack") {
+    const archive = held.use(Deno.openSync(file, { append: true }));
+    return pack(tree, (bytes) => writeAll(archive, bytes));
+  }
+  const writer = held.adopt(new TreeWriter(tree), (each) => each.abandon());
+  readArchive(file, writer);
+  return writer.finish();
+}

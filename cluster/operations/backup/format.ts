@@ -1,0 +1,59 @@
+import { record, text } from "../../../api/json_value.ts";
+import { layout } from "../../directory/mod.ts";
+
+/**
+ * A backup is a tar archive (docs/store-format.md). Its entries are, in this order: the manifest, the spec, the store's
+ * snapshot, files of the cluster's directory under their own paths, perhaps the images, and a digest of all before it.
+ */
+export const formatVersion = 1;
+
+export const entryNames = {
+  manifest: "sauropod-backup.json",
+  spec: layout.spec,
+  store: "store.snap",
+  images: "images.tar",
+  digest: "sha256",
+} as const;
+
+/** The size limit of the manifest and the spec, which are read into memory. */
+export const maxDocumentBytes = 4 * 1024 * 1024;
+/** The kernel takes paths of 4,096 bytes, the cluster's directory included. */
+export const maxPathBytes = 3_000;
+
+export interface Manifest {
+  readonly format: number;
+  /** RFC 3339 */
+  readonly savedAt: string;
+  /** The cluster's directory, which the paths of its PersistentVolumes begin with. */
+  readonly directory: string;
+  /** The images that workloads refer to and that the machine had. */
+  readonly images: readonly { readonly name: string; readonly id: string }[];
+  readonly withImages: boolean;
+}
+
+export function isManifest(value: unknown): value is Manifest {
+  const { format, savedAt, directory, images, withImages } = record(value);
+  return format === formatVersion && text(savedAt) !== "" && text(directory) !== "" &&
+    typeof withImages === "boolean" && Array.isArray(images) &&
+    images.every((each) => text(record(each).name) !== "" && text(record(each).id) !== "");
+}
+
+/**
+ * The paths that pods write: the content of volumes and of isolated nodes' roots. They may hold links and special
+ * files.
+ */
+const podFiles = /^(volumes\/[^./][^/]*|data\/kubelet-[^/]+\/root)\/./s;
+/**
+ * The trees that the cluster's own processes open. They must not lead elsewhere, so only regular files and directories
+ * are allowed.
+ */
+const ownTrees = /^(pki|config|volumes|data\/registry[^/]*|data\/kubelet-[^/]+\/(manifests|seccomp|root))(\/|$)/;
+const ownEntries = /^(configuration\.json|data|data\/kubelet-[^/]+)$/;
+/** Copies of volumes that were under way. */
+const drafts = /^volumes\/\.drafts(\/|$)/;
+
+/** Returns who writes a path in the cluster's directory, or null if backups leave it out. */
+export function ownerOf(path: string): "pods" | "cluster" | null {
+  if (podFiles.test(path)) return "pods";
+  return ownEntries.test(path) || (ownTrees.test(path) && !drafts.test(path)) ? "cluster" : null;
+}

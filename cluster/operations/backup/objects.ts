@@ -1,0 +1,154 @@
+/** This module reads stored objects for a backup, and rewrites them for a restore. They are JSON unless encrypted. */
+import { normalize } from "node:path";
+import { encodeJson, parseJsonBytes } from "../../../api/codec/json.ts";
+import type { Node, PersistentVolume, Pod } from "../../../api/gen/types.ts";
+import { dig, items, record, text } from "../../../api/json_value.ts";
+import { diskLabel, localVolumeHandle, machineAnnotation } from "../../../api/volume_binding.ts";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import type { Disk } from "../../../platform/mod.ts";
+import { readBackup } from "../../../store/mod.ts";
+import type { KeyValue } from "../../../store/types.ts";
+import { layout } from "../../directory/mod.ts";
+import { isReady } from "../../model/mod.ts";
+
+const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
+  pods: ["spec"],
+  cronjobs: ["spec", "jobTemplate", "spec", "template", "spec"],
+  ...Object.fromEntries(
+    ["deployments", "statefulsets", "daemonsets", "jobs", "controllers"]
+      .map((resource) => [resource, ["spec", "template", "spec"]]),
+  ),
+};
+
+const encryptionPrefix = "k8s:enc:";
+
+export function isEncrypted({ value }: KeyValue): boolean {
+  return fromUtf8(value.subarray(0, encryptionPrefix.length)) === encryptionPrefix;
+}
+
+function resourceOf({ key }: KeyValue): string {
+  return fromUtf8(key).split("/")[2] ?? "";
+}
+
+/** Null: it is encrypted. */
+function objectOf({ value }: KeyValue): unknown {
+  return value[0] === "{".charCodeAt(0) ? parseJsonBytes(value).value : null;
+}
+
+/** The images that pods and workloads name, sorted. */
+export async function imageNames(disk: Disk, snapshot: string): Promise<string[]> {
+  const names = new Set<string>();
+  await readBackup(disk, snapshot, (block) => {
+    for (const kv of block.kind === "pairs" ? block.pairs : []) {
+      if (!Object.hasOwn(podSpecPaths, resourceOf(kv))) continue;
+      const spec = record(dig(objectOf(kv), ...podSpecPaths[resourceOf(kv)] ?? []));
+      for (const each of [...items(spec.initContainers), ...items(spec.containers)]) {
+        names.add(text(dig(each, "image")));
+      }
+      for (const each of items(spec.volumes)) names.add(text(dig(each, "image", "reference")));
+    }
+  });
+  names.delete("");
+  return [...names].sort();
+}
+
+/** Returns the handles of the bound local volumes on one machine; "" is the cluster's first machine. */
+export async function boundLocalVolumes(disk: Disk, snapshot: string, machine: string): Promise<string[]> {
+  const handles: string[] = [];
+  await readBackup(disk, snapshot, (block) => {
+    for (const kv of block.kind === "pairs" ? block.pairs : []) {
+      // The apiserver has validated what it stored.
+      const volume = resourceOf(kv) === "persistentvolumes" ? objectOf(kv) as PersistentVolume | null : null;
+      if (volume?.status?.phase !== "Bound" || (volume.metadata?.annotations?.[diskLabel] ?? "") !== machine) continue;
+      const handle = localVolumeHandle(volume);
+      if (handle !== undefined) handles.push(handle);
+    }
+  });
+  return handles;
+}
+
+interface JoinedNode {
+  readonly node: string;
+  readonly address: string;
+}
+
+export interface RewriteTarget {
+  /** The directory of the cluster that was saved; null: the file does not say. */
+  readonly savedDirectory: string | null;
+  /** The directory of the restored cluster. */
+  readonly directory: string;
+  /** Whether a node's kubelet starts with the restored cluster. */
+  readonly isLocalNode: (node: string) => boolean;
+  /** Set if the backup is of a machine that had joined, and other machines can reach this one. */
+  readonly joined: JoinedNode | null;
+}
+
+/** The end of a path that leads into a provisioned volume of any cluster. */
+const provisionedPath = /\/volumes\/(pvc-[0-9a-f-]{36}(?:\/.*)?)$/;
+
+/** Adapts stored objects to the restored cluster, and collects what the restore has to wait for or report. */
+export class ObjectRewriter {
+  /** The UIDs of the pods that were Ready when the backup was taken. */
+  readonly readyPods = new Set<string>();
+  /** The machine of each local volume, by its handle; "" is the cluster's first machine. */
+  readonly localVolumes = new Map<string, string>();
+  /** The names of the PersistentVolumes whose data lie outside the cluster's directory. */
+  readonly externalVolumes = new Set<string>();
+  readonly #target: RewriteTarget;
+
+  constructor(target: RewriteTarget) {
+    this.#target = target;
+  }
+
+  rewrite(kv: KeyValue): Uint8Array {
+    const [resource, { joined }] = [resourceOf(kv), this.#target];
+    // The apiserver has validated what it stored.
+    if (resource === "pods") return this.#notReady(objectOf(kv) as Pod | null) ?? kv.value;
+    if (resource === "persistentvolumes") return this.#moved(objectOf(kv) as PersistentVolume | null) ?? kv.value;
+    return joined !== null && ["minions", "nodes"].includes(resource) ? readdressed(kv, joined) : kv.value;
+  }
+
+  /** No container runs yet: `kubectl wait` and Services must not take the old status for a new one. */
+  #notReady(pod: Pod | null): Uint8Array | null {
+    if (pod === null || !isReady(pod) || !this.#target.isLocalNode(pod.spec?.nodeName ?? "")) return null;
+    if (pod.metadata?.deletionTimestamp === undefined) this.readyPods.add(pod.metadata?.uid ?? "");
+    const conditions = pod.status?.conditions?.map((each) =>
+      ["Ready", "ContainersReady"].includes(each.type) ? { ...each, status: "False" } : each
+    );
+    const containerStatuses = pod.status?.containerStatuses?.map((each) => ({ ...each, ready: false }));
+    return encodeJson({ ...pod, status: { ...pod.status, conditions, containerStatuses } });
+  }
+
+  /**
+   * Kubelets find a provisioned volume by its handle, so its path only informs people. A PersistentVolume that a user has
+   * written for a directory in `volumes/` is mounted by its path.
+   */
+  #moved(volume: PersistentVolume | null): Uint8Array | null {
+    if (volume === null) return null;
+    const handle = localVolumeHandle(volume);
+    const machine = volume.metadata?.annotations?.[diskLabel] ?? "";
+    if (handle !== undefined) this.localVolumes.set(handle, machine);
+    const field = volume.spec?.local === undefined ? "hostPath" : "local";
+    const source = volume.spec?.[field];
+    const relativePath = handle ?? this.#belowSavedVolumes(source?.path ?? "");
+    if (relativePath === undefined) this.externalVolumes.add(volume.metadata?.name ?? "");
+    if (relativePath === undefined || (machine !== "" && machine !== this.#target.joined?.node)) return null;
+    const path = `${this.#target.directory}/${layout.volumes}/${relativePath}`;
+    return encodeJson({ ...volume, spec: { ...volume.spec, [field]: { ...source, path } } });
+  }
+
+  #belowSavedVolumes(path: string): string | undefined {
+    const { savedDirectory } = this.#target;
+    if (savedDirectory === null) return provisionedPath.exec(normalize(path))?.[1];
+    const prefix = normalize(`${savedDirectory}/${layout.volumes}/`);
+    return normalize(path).startsWith(prefix) ? normalize(path).slice(prefix.length) : undefined;
+  }
+}
+
+/** Other machines route the node's pods to the address in its annotation. */
+function readdressed(kv: KeyValue, { node: name, address }: JoinedNode): Uint8Array {
+  const node = objectOf(kv) as Node | null; // validated by the apiserver
+  if (node?.metadata?.name !== name) return kv.value;
+  const annotations = { ...node.metadata.annotations, [machineAnnotation]: address };
+  return encodeJson({ ...node, metadata: { ...node.metadata, annotations } });
+}

@@ -1,0 +1,213 @@
+import { resolve } from "node:path";
+import type { Pod } from "../../../api/gen/types.ts";
+import { pods } from "../../../api/resources.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { adminClient } from "../../host/access/mod.ts";
+import { defaultWaitMs, failedError, notReadyError, usageError } from "../../system/mod.ts";
+import { askStatus, claimDirectory, removeRoutes, stopProcesses } from "../control/mod.ts";
+import {
+  checkName,
+  dataDirectory,
+  directoryState,
+  ensureHome,
+  lockLifecycle,
+  readCreation,
+  readSpec,
+  writeCreation,
+  writeSpec,
+} from "../../directory/mod.ts";
+import { openImageStore } from "../../host/images/mod.ts";
+import { requireMergeable } from "../../host/kubeconfig/mod.ts";
+import {
+  type BringUpOptions,
+  commitStaging,
+  discardRestore,
+  discardStaging,
+  finishExchange,
+  makeStaging,
+  removeLocked,
+  requireExchangeable,
+  resumeLocked,
+  revertExchange,
+} from "../lifecycle/mod.ts";
+import { type ClusterSpec, isReady, isWorkerOnly } from "../../model/mod.ts";
+import { completeIdentities } from "../../host/pki/mod.ts";
+import { adaptSpec } from "./adapt.ts";
+import type { Backup } from "./archive.ts";
+import { runFileJob } from "./file_jobs.ts";
+import { entryNames, type Manifest } from "./format.ts";
+import { completeVolumes, readRestoredStore, seedMembers } from "./restored_store.ts";
+import { findImages, liesInCluster } from "./save.ts";
+
+export interface RestoreOptions extends BringUpOptions {
+  readonly name: string;
+  /** Also replace a cluster that the backup was not taken of. */
+  readonly replace: boolean;
+  /** Absent: the address in the backup, if this machine has it. */
+  readonly listen?: string | undefined;
+  readonly loadImages: (archive: string) => Promise<void>;
+}
+
+export interface Restored {
+  readonly spec: ClusterSpec;
+  /** The UIDs of the pods that were Ready when the backup was taken. */
+  readonly readyPods: ReadonlySet<string>;
+}
+
+/** Starts the cluster of a verified backup. If that fails, the cluster of this name is as it was before, or absent. */
+export async function restoreCluster(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
+  const name = checkName(options.name);
+  if (await liesInCluster(await Deno.realPath(backup.path), name)) {
+    throw usageError(`Move ${backup.path} out of the cluster's directory, which the restore replaces`);
+  }
+  const isPresent = await directoryState(name) === "cluster";
+  return await (isPresent ? restoreInPlace : restoreAsNew)(backup, options, platform);
+}
+
+function loggerOf({ onProgress }: RestoreOptions): (line: string) => void {
+  return (line) => onProgress({ kind: "log", line });
+}
+
+async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
+  const { name } = options;
+  // The remains of an interrupted command count as this cluster's own.
+  const present = await readSpec(name).catch(() => null);
+  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
+  await requireMergeable(name, null, spec.kindName);
+  await ensureHome();
+  const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
+  using _lock = await claimDirectory(name, tidy, platform);
+  try {
+    const readyPods = await stage(backup, spec, options, platform);
+    await commitStaging(name, platform);
+    await writeCreation(name, null);
+    const started = await resumeLocked(name, options, platform);
+    await discardRestore(name, options, platform);
+    return { spec: started, readyPods };
+  } catch (error) {
+    await removeLocked(name, platform).catch(() => {}); // what failed first says more
+    throw error;
+  }
+}
+
+async function restoreInPlace(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
+  const { name } = options;
+  using lock = await lockLifecycle(name);
+  if (!await lock.isCurrent()) return await restoreCluster(backup, options, platform);
+  await finishExchange(name, platform);
+  const present = await readSpec(name).catch(() => null);
+  await requireReplaceable(backup, present, options);
+  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
+  await requireMergeable(name, null, spec.kindName);
+  const wasRunning = await askStatus(name, platform).then((status) => status !== null, () => true);
+  const readyPods = await stage(backup, spec, options, platform).catch(async (error) => {
+    await discardStaging(name, platform).catch(() => {});
+    throw error;
+  });
+  const stop = async () => {
+    await stopProcesses(name, platform);
+    await removeRoutes(name, platform);
+  };
+  await stop();
+  await commitStaging(name, platform);
+  try {
+    const started = await resumeLocked(name, options, platform);
+    await discardRestore(name, options, platform);
+    return { spec: started, readyPods };
+  } catch (error) {
+    const tell = loggerOf(options);
+    tell("The restored cluster did not start: going back to the data from before");
+    await stop();
+    await revertExchange(name, platform);
+    const quietly = { waitMs: Math.max(options.waitMs, defaultWaitMs), onProgress: () => {} };
+    if (wasRunning) await resumeLocked(name, quietly, platform).catch((other) => tell(errorMessage(other)));
+    throw error;
+  }
+}
+
+async function requireReplaceable(backup: Backup, present: ClusterSpec | null, options: RestoreOptions): Promise<void> {
+  const { name, replace } = options;
+  if (present !== null && isWorkerOnly(present)) {
+    throw failedError(`This machine has joined cluster "${name}"`, {
+      hint: "run leave first, or choose another --name",
+    });
+  }
+  if (await readCreation(name) !== null) {
+    throw notReadyError(`The creation of cluster "${name}" has not finished`, {
+      hint: `deno task cluster down --name ${name} removes it`,
+    });
+  }
+  if (present?.clusterId !== backup.spec.clusterId && !replace) {
+    throw failedError(`Cluster "${name}" is not the one that ${backup.path} was taken of`, {
+      hint: "--replace deletes its objects and volumes, and restores the backup in their place",
+    });
+  }
+  await requireExchangeable(name);
+}
+
+/** Lays out all files of the restored cluster beside the present ones, which may be in use. */
+async function stage(
+  { path, manifest }: Backup,
+  spec: ClusterSpec,
+  options: RestoreOptions,
+  platform: Platform,
+): Promise<ReadonlySet<string>> {
+  const { disk } = platform;
+  const staging = await makeStaging(spec.name, platform);
+  const log = loggerOf(options);
+  const lost = await runFileJob(spec, { action: "unpack", directory: staging, file: path });
+  if (lost !== null) log(lost);
+  const saved = { path: `${staging}/${entryNames.store}`, directory: manifest.directory };
+  const store = await readRestoredStore(saved, spec, platform);
+  await seedMembers(staging, spec, store, platform);
+  const isCopy = resolve(manifest.directory) !== dataDirectory(spec.name);
+  for (const line of await completeVolumes(store, { spec, root: staging, isCopy }, platform)) log(line);
+  await writeSpec(staging, spec);
+  // The backup may lack a certificate, or its certificates may lack the machine's new address.
+  await completeIdentities(spec, staging);
+  const differing = async () => {
+    const here = await findImages(manifest.images.map(({ name }) => name), platform);
+    return manifest.images.filter((image) => !here.some(({ name, id }) => name === image.name && id === image.id));
+  };
+  if (manifest.withImages && (await differing()).length > 0) {
+    await keepReplacedImages(manifest.images, log, platform);
+    await options.loadImages(`${staging}/${entryNames.images}`);
+  }
+  const missing = (await differing()).map(({ name }) => name);
+  if (missing.length > 0) log(`These images are missing here, or have changed: ${missing.join(", ")}`);
+  for (const each of [entryNames.manifest, entryNames.store, entryNames.images]) {
+    await disk.remove(`${staging}/${each}`);
+  }
+  return store.objects.readyPods;
+}
+
+/** All clusters share the image store, and a later build may have no other name than the one that the backup takes. */
+async function keepReplacedImages(
+  saved: Manifest["images"],
+  log: (line: string) => void,
+  platform: Platform,
+): Promise<void> {
+  for (const { name, id } of await findImages(saved.map(({ name }) => name), platform)) {
+    if (name.includes("@") || saved.some((image) => image.name === name && image.id === id)) continue;
+    const keptName = `${name.replace(/:[^:/]*$/, "")}:replaced-${id.replace("sha256:", "").slice(0, 12)}`;
+    await (await openImageStore(platform)).tag(id, keptName);
+    log(`The backup's image takes the name ${name}. The image that had it is kept as ${keptName}`);
+  }
+}
+
+/** Waits until the pods that were Ready are so again, or have ended. @returns `namespace/name` of those that are not */
+export async function waitForPods({ spec, readyPods }: Restored, timeoutMs: number, platform: Platform) {
+  const client = adminClient(spec, platform);
+  const isLate = (pod: Readonly<Pod>) =>
+    readyPods.has(pod.metadata?.uid ?? "") && !isReady(pod) &&
+    !["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
+  let late: readonly Readonly<Pod>[] = [];
+  // Each poll lists all pods, so a large cluster is asked less often.
+  await poll(platform, { timeoutMs, intervalMs: 50 + readyPods.size }, async () => {
+    late = (await client.list<Pod>(pods)).items.filter(isLate);
+    return late.length === 0;
+  });
+  return late.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`);
+}

@@ -1,0 +1,76 @@
+/** The part of a restore that snapshots and backups share: from a saved store to the state of a cluster's members. */
+import { createLocalVolumes } from "../../../controllers/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { readState, type RestoredState, seedMember } from "../../../store/mod.ts";
+import { memberDirectory, storeIdOf } from "../../host/store_client/mod.ts";
+import { dataDirectory, layout } from "../../directory/mod.ts";
+import { exists } from "../../system/mod.ts";
+import { type ClusterSpec, storeMembers, storeName, workersOf } from "../../model/mod.ts";
+import { ObjectRewriter } from "./objects.ts";
+import { reserveRevision } from "../reshape/mod.ts";
+
+export interface RestoredStore {
+  readonly state: RestoredState;
+  /** The rewriter's findings are complete once a member has been seeded with `state`. */
+  readonly objects: ObjectRewriter;
+}
+
+/** @param saved.directory that of the saved cluster; null: unknown @throws StoreError, DiskError */
+export async function readRestoredStore(
+  saved: { readonly path: string; readonly directory: string | null },
+  spec: ClusterSpec,
+  { disk, clock }: Platform,
+): Promise<RestoredStore> {
+  const workers = new Set(workersOf(spec).map(({ node }) => node));
+  const { joined, listen } = spec;
+  const objects = new ObjectRewriter({
+    savedDirectory: saved.directory,
+    directory: dataDirectory(spec.name),
+    isLocalNode: (node) => workers.has(node) || (spec.hollowNodes > 0 && node.startsWith("hollow-")),
+    joined: joined === undefined || listen === undefined ? null : { node: joined.node, address: listen },
+  });
+  const state = await readState(disk, saved.path, {
+    rewrite: (kv) => objects.rewrite(kv),
+    chooseRevision: (revision) => reserveRevision(revision, clock),
+  });
+  return { state, objects };
+}
+
+/** Writes the data directories of all members below `root`, which has none yet. */
+export async function seedMembers(
+  root: string,
+  spec: ClusterSpec,
+  { state }: RestoredStore,
+  { disk }: Platform,
+): Promise<void> {
+  const memberIds = storeMembers(spec).map(storeName);
+  for (const id of memberIds) {
+    const member = { clusterId: storeIdOf(spec), id, memberIds, dataDirectory: memberDirectory(root, id) };
+    await seedMember(member, state, disk);
+  }
+}
+
+/**
+ * Creates the volumes that the restore has not brought, empty, and returns warnings about all data that it lacks.
+ * @param root holds the restored cluster's `volumes/` @param isCopy the saved cluster may still run beside this one
+ */
+export async function completeVolumes(
+  { objects }: RestoredStore,
+  { spec, root, isCopy }: { readonly spec: ClusterSpec; readonly root: string; readonly isCopy: boolean },
+  { disk }: Platform,
+): Promise<string[]> {
+  const missing = [...objects.localVolumes].filter(([handle]) => !exists(`${root}/${layout.volumes}/${handle}`));
+  const on = (isHere: boolean) =>
+    missing.flatMap(([handle, machine]) => (machine === (spec.joined?.node ?? "")) === isHere ? [handle] : []);
+  for (const handle of on(true)) await createLocalVolumes(disk, `${root}/${layout.volumes}`).make(handle);
+  const about = (names: readonly string[], sentence: string) =>
+    names.length === 0 ? [] : [`${sentence}: ${names.slice(0, 5).join(", ")}${names.length > 5 ? ", ..." : ""}`];
+  return [
+    ...about(on(true), "The file has no data for these volumes, which start empty"),
+    ...about(on(false), "These volumes lie on other machines, and were not restored"),
+    ...about(
+      isCopy ? [...objects.externalVolumes] : [],
+      "These PersistentVolumes lie outside the cluster, so this one shares their data with the saved one",
+    ),
+  ];
+}

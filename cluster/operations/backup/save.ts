@@ -1,0 +1,185 @@
+import { dirname } from "node:path";
+import { errorMessage } from "../../../base/errors.ts";
+import { ImageError, type ImageStore } from "../../../containers/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { saveBackup, saveSurvivor } from "../../../store/mod.ts";
+import {
+  dataDirectory,
+  imageDirectory,
+  layout,
+  lockLifecycle,
+  readCreation,
+  requireSpec,
+} from "../../directory/mod.ts";
+import { exists, failedError, notReadyError, systemFailure, usageError } from "../../system/mod.ts";
+import { openImageStore } from "../../host/images/mod.ts";
+import { askStatus, liveControl } from "../control/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
+import { latestLog, withStore } from "../reshape/mod.ts";
+import { appendDocument, appendStream, chunksOf, looksLikeBackup, seal } from "./archive.ts";
+import { finishExchange } from "../lifecycle/mod.ts";
+import { missingVolumes, requireKeys } from "./completeness.ts";
+import { runFileJob } from "./file_jobs.ts";
+import { entryNames, formatVersion, type Manifest } from "./format.ts";
+import { imageNames } from "./objects.ts";
+import { Pause } from "./pause.ts";
+
+/** A pod that starts during the copy is not paused, and may spoil it. */
+const attempts = 3;
+
+export interface SaveRequest {
+  readonly name: string;
+  /** Absolute. */
+  readonly path: string;
+  readonly withImages: boolean;
+  /** Receives a warning about a lost volume. Absent: such a save fails, as does one that would replace an earlier backup. */
+  readonly onWarning?: (line: string) => void;
+  /** Is told the file that is being written, which an interrupted caller removes. */
+  readonly onDraft?: (path: string) => void;
+}
+
+/** Saves a running or stopped cluster as of one moment. An earlier backup at `path` is replaced once this one is whole. */
+export async function saveCluster(request: SaveRequest, platform: Platform): Promise<Manifest> {
+  const { name, withImages } = request;
+  using _lock = await lockLifecycle(name);
+  const path = await requireTarget(request.path, name);
+  await finishExchange(name, platform);
+  const spec = await requireSpec(name);
+  await requireSavable(spec);
+  requireKeys(spec);
+  // Named after the cluster, whose lock is held: the next save replaces what a killed one has left.
+  const draft = `${path}.${spec.clusterId.slice(0, 8)}.tmp`;
+  const snapshot = `${dataDirectory(name)}/${layout.run}/backup.snap`;
+  request.onDraft?.(draft);
+  try {
+    await platform.disk.remove(draft);
+    await Deno.writeFile(draft, new Uint8Array(), { createNew: true, mode: 0o600 }).catch((cause) => {
+      throw usageError(`Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
+    });
+    const manifest = await copyPaused({ name, draft, snapshot, withImages }, platform);
+    const lost = (await missingVolumes(spec, snapshot, platform)).slice(0, 5).join(", ");
+    if (lost !== "") {
+      const message = `The directories of bound volumes are missing: ${lost}`;
+      if (request.onWarning === undefined || (exists(path) && looksLikeBackup(path))) {
+        throw failedError(message, {
+          hint: "an earlier backup may have their data: restore it, save to a new file, or delete their claims",
+        });
+      }
+      request.onWarning(message);
+    }
+    if (manifest.withImages) await appendImages(draft, manifest, await openImageStore(platform));
+    seal(draft);
+    await Deno.rename(draft, path);
+    await platform.disk.syncDirectory(dirname(path));
+    return manifest;
+  } catch (cause) {
+    if (!/No space left|[Qq]uota exceeded/.test(errorMessage(cause))) throw cause;
+    const full = errorMessage(cause).includes(snapshot) ? snapshot : path;
+    throw failedError(`Cannot write ${full}: the disk is full`, { hint: "an earlier backup is unchanged", cause });
+  } finally {
+    for (const each of [draft, snapshot]) await Deno.remove(each).catch(() => {});
+  }
+}
+
+/** @returns the path without links */
+async function requireTarget(path: string, name: string): Promise<string> {
+  const real = await Deno.realPath(path).catch(() => null);
+  const present = real === null ? null : await Deno.stat(real);
+  if (present !== null && !(present.isFile && (present.size === 0 || looksLikeBackup(path)))) {
+    throw usageError(`Cannot save to ${path}: it exists, and is not a backup`);
+  }
+  await requireOutsideCluster(real ?? path, name);
+  return real ?? path;
+}
+
+export async function requireOutsideCluster(path: string, name: string): Promise<void> {
+  if (!await liesInCluster(path, name)) return;
+  throw usageError(`Cannot save to ${path}: it is in the cluster's own directory, which down removes`);
+}
+
+export async function liesInCluster(path: string, name: string): Promise<boolean> {
+  const [parent, directory] = await Promise.all(
+    [dirname(path), dataDirectory(name)].map((each) => Deno.realPath(each).catch(() => each)),
+  );
+  return `${parent}/`.startsWith(`${directory}/`);
+}
+
+async function requireSavable({ name, store }: ClusterSpec): Promise<void> {
+  if (store !== undefined) {
+    throw failedError(`The store of cluster "${name}" is an external etcd: use its own snapshots`, {
+      hint: "etcdctl snapshot save FILE",
+    });
+  }
+  if (await readCreation(name) === null) return;
+  throw notReadyError(`The creation of cluster "${name}" has not finished`, {
+    hint: `deno task cluster start --name ${name} finishes it`,
+  });
+}
+
+interface Copy {
+  readonly name: string;
+  readonly draft: string;
+  readonly snapshot: string;
+  readonly withImages: boolean;
+}
+
+/** If no file changes from before the store's snapshot until after the copy, all of it is of the snapshot's moment. */
+async function copyPaused({ name, draft, snapshot, withImages }: Copy, platform: Platform): Promise<Manifest> {
+  const directory = dataDirectory(name);
+  await using pause = new Pause(name, platform);
+  for (let attempt = 1; attempt <= attempts; attempt++) {
+    await pause.stopWriters();
+    const spec = await requireSpec(name);
+    const before = await runFileJob(spec, { action: "fingerprint", directory, file: draft });
+    await saveStore(spec, snapshot, platform);
+    const images = await findImages(await imageNames(platform.disk, snapshot), platform);
+    const savedAt = new Date(platform.clock.now()).toISOString();
+    const manifest = { format: formatVersion, savedAt, directory, images, withImages: withImages && images.length > 0 };
+    {
+      using file = await Deno.open(draft, { write: true, truncate: true });
+      appendDocument(file, entryNames.manifest, manifest);
+      appendDocument(file, entryNames.spec, spec);
+      const { size } = await Deno.stat(snapshot);
+      await appendStream(file, { path: entryNames.store, sizeBytes: size }, chunksOf(snapshot));
+    }
+    const after = await runFileJob(spec, { action: "pack", directory, file: draft });
+    const isSameSpec = JSON.stringify(spec) === JSON.stringify(await requireSpec(name));
+    if (before !== null && before === after && isSameSpec) return manifest;
+  }
+  throw failedError(`The files of cluster "${name}" changed during each of ${attempts} copies`, {
+    hint: `save it while it is stopped: deno task cluster stop --name ${name}`,
+  });
+}
+
+async function saveStore(spec: ClusterSpec, path: string, platform: Platform): Promise<void> {
+  await platform.disk.mkdir(dirname(path));
+  await platform.disk.remove(path);
+  const target = { path, clusterId: spec.clusterId, note: "" };
+  if (await askStatus(spec.name, platform) === null) {
+    await saveSurvivor(await latestLog(spec, platform), { ...target, savedAtMs: platform.clock.now() });
+  } else await withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform));
+}
+
+/** Returns the images of these names that this machine has. */
+export async function findImages(names: readonly string[], platform: Platform): Promise<Manifest["images"]> {
+  if (names.length === 0 || !exists(imageDirectory())) return [];
+  const store = await openImageStore(platform);
+  const found = [];
+  for (const name of names) {
+    const image = await store.find(name).catch((error) => {
+      if (error instanceof ImageError && error.kind === "invalidName") return null;
+      throw error;
+    });
+    if (image !== null) found.push({ name, id: image.id });
+  }
+  return found;
+}
+
+async function appendImages(draft: string, { images }: Manifest, store: ImageStore): Promise<void> {
+  const names = images.map(({ name }) => name);
+  // The size stands before the content. Reading twice is cheaper than a second copy on the disk.
+  let sizeBytes = 0;
+  for await (const chunk of await store.save(names)) sizeBytes += chunk.length;
+  using file = await Deno.open(draft, { append: true });
+  await appendStream(file, { path: entryNames.images, sizeBytes }, await store.save(names));
+}

@@ -1,0 +1,144 @@
+/** Writes the entries of a backup into an empty directory, and nowhere else. */
+import { type TarEntry, TarError, type TarSink, textOfTar } from "../../../containers/mod.ts";
+import { DiskError, type FileTree, type TreeFile } from "../../../platform/mod.ts";
+import { entryNames, maxPathBytes, ownerOf } from "./format.ts";
+
+const topFiles: readonly string[] = [entryNames.manifest, entryNames.spec, entryNames.store, entryNames.images];
+/** A run of zeros of this length becomes a hole again. */
+const holeBytes = 4_096;
+
+/**
+ * Refuses what `save` never writes. Each entry is new and lies in a directory that an earlier entry has made, so no path
+ * leads through a link.
+ */
+export class EntryChecker {
+  readonly #kinds = new Map<string, TarEntry["kind"]>([["", "directory"]]);
+
+  has(path: string): boolean {
+    return this.#kinds.has(path);
+  }
+
+  /** @throws TarError */
+  check(entry: TarEntry): void {
+    const problem = this.#problemOf(entry);
+    if (problem !== null) throw new TarError(`${JSON.stringify(textOfTar(entry.path.slice(0, 200)))} ${problem}`);
+    this.#kinds.set(entry.path, entry.kind);
+  }
+
+  #problemOf({ path, kind, link }: TarEntry): string | null {
+    const parts = path.split("/");
+    if (path.length > maxPathBytes || parts.some((part) => ["", ".", ".."].includes(part))) return "is no valid path";
+    const owner = ownerOf(path);
+    if (owner === null && !(topFiles.includes(path) && kind === "file")) return "is no file of a cluster";
+    if (this.#kinds.has(path)) return "is there twice";
+    if (this.#kinds.get(parts.slice(0, -1).join("/")) !== "directory") return "is not in a directory";
+    if (kind !== "file" && kind !== "directory" && owner !== "pods") return "is a link or a special file";
+    const isLinkable = ownerOf(link) === "pods" && !["directory", "name", undefined].includes(this.#kinds.get(link));
+    return kind === "name" && !isLinkable ? "is a hard link to what is no file of a volume" : null;
+  }
+}
+
+export class TreeWriter implements TarSink {
+  readonly #tree: FileTree;
+  readonly #checker = new EntryChecker();
+  readonly #directories: TarEntry[] = [];
+  /** Device nodes that this user may not make. */
+  readonly #skipped = new Set<string>();
+  /** For each kind of thing that could not be restored, how often that was so and the first path. */
+  readonly #losses = new Map<string, { readonly path: string; count: number }>();
+  #current: { readonly entry: TarEntry; readonly file: TreeFile } | null = null;
+
+  constructor(tree: FileTree) {
+    this.#tree = tree;
+  }
+
+  entry(entry: TarEntry): void {
+    this.#checker.check(entry);
+    const { path, kind, link, major, minor } = entry;
+    if (kind === "file") this.#current = { entry, file: this.#tree.makeFile(path) };
+    else if (kind === "name") {
+      if (!this.#skipped.has(link)) this.#tree.makeName(path, link);
+    } else if (kind === "directory") {
+      this.#tree.makeDirectory(path);
+      this.#directories.push(entry);
+    } else if (kind === "link") {
+      this.#tree.makeLink(path, link);
+      this.#describe(entry);
+    } else if (ifPermitted(() => this.#tree.makeDevice(path, kind, major, minor))) this.#describe(entry);
+    else {
+      this.#skipped.add(path);
+      this.#lose("device nodes", path);
+    }
+  }
+
+  data(offset: number, bytes: Uint8Array): void {
+    let start = 0;
+    const flush = (end: number) => this.#current?.file.write(offset + start, bytes.subarray(start, end));
+    // Holes begin at multiples of the file system's block size.
+    for (let at = -offset & (holeBytes - 1); at + holeBytes <= bytes.length; at += holeBytes) {
+      if (!isZeros(bytes, at)) continue;
+      flush(at);
+      start = at + holeBytes;
+    }
+    flush(bytes.length);
+  }
+
+  end(): void {
+    if (this.#current === null) return;
+    const { entry, file } = this.#current;
+    file.truncate(entry.sizeBytes);
+    this.abandon();
+    this.#describe(entry);
+  }
+
+  /**
+   * Directories come last: they may be read-only, and writing into them changes their times.
+   * @returns a sentence about what this user could not restore, or null
+   */
+  finish(): string | null {
+    for (const entry of this.#directories.toReversed()) this.#describe(entry);
+    this.#tree.sync();
+    const losses = [...this.#losses].map(([what, { path, count }]) => `${what} (${count}, such as ${textOfTar(path)})`);
+    return losses.length === 0 ? null : `Only root can restore all of this backup. Left out: ${losses.join("; ")}`;
+  }
+
+  /** Closes the file that is being written. */
+  abandon(): void {
+    this.#current?.file.close();
+    this.#current = null;
+  }
+
+  #describe(entry: TarEntry): void {
+    const { path, kind, extended } = entry;
+    // Without privileges, a directory that its owner may not write to could never be removed.
+    const mode = kind === "directory" && !this.#tree.privileged ? entry.mode | 0o700 : entry.mode;
+    this.#tree.setAttributes(path, kind === "name" ? "file" : kind, { ...entry, mode });
+    if (entry.uid !== 0 || entry.gid !== 0) {
+      const made = this.#tree.stat(path);
+      if (made?.uid !== entry.uid || made.gid !== entry.gid) this.#lose("owners of files", path);
+    }
+    for (const [name, value] of extended) {
+      if (!ifPermitted(() => this.#tree.setExtended(path, name, value))) this.#lose("extended attributes", path);
+    }
+  }
+
+  #lose(what: string, path: string): void {
+    if (ownerOf(path) === "pods") this.#losses.getOrInsert(what, { path, count: 0 }).count++;
+  }
+}
+
+function isZeros(bytes: Uint8Array, start: number): boolean {
+  for (let at = start; at < start + holeBytes; at++) if (bytes[at] !== 0) return false;
+  return true;
+}
+
+/** Device nodes and some attributes need the host's root. */
+function ifPermitted(work: () => void): boolean {
+  try {
+    work();
+    return true;
+  } catch (error) {
+    if (error instanceof DiskError && error.kind === "permission") return false;
+    throw error;
+  }
+}

@@ -1,0 +1,98 @@
+/**
+ * Every process of a cluster carries a description of the cluster in its environment. The pid files go when the cluster's
+ * directory is deleted or moved, and the mark is then the only way to find what the cluster has on the machine.
+ */
+import { omitUndefined } from "../../../base/objects.ts";
+import type { ProcessId } from "../../../platform/mod.ts";
+import { dataDirectory, homeDirectory, layout, parseSpec } from "../../directory/mod.ts";
+import { identify, readTextIfPresent, runningPids, tryRead } from "../../system/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
+
+const variable = "SAUROPOD_CLUSTER";
+
+export interface ClusterMark {
+  /** The directory in which the cluster was started, as the command named it. */
+  readonly namedDirectory: string;
+  /** The same directory without symbolic links, as containers' marks and mounts name it. */
+  readonly directory: string;
+  /** The network namespace of the command that started the cluster. Root's cluster has its links there. */
+  readonly network: string;
+  /** Only the fields that the clean-up needs, and no secrets. */
+  readonly spec: ClusterSpec;
+  /** The CA certificate, which identifies the cluster's context in a kubeconfig. */
+  readonly ca: string;
+}
+
+export interface MarkedCluster extends ClusterMark {
+  readonly processes: ProcessId[];
+}
+
+/** The environment for a process that a command starts for the cluster. Its children inherit the mark. */
+export async function markEnvironment(full: ClusterSpec): Promise<Record<string, string>> {
+  const { version, name, clusterId, controlPlanes, workers, hollowNodes, runtime, timers, slice, port } = full;
+  const { podCidr, serviceCidr, enclosed, criAddress, cni, kindName } = full;
+  const required = { version, name, clusterId, controlPlanes, workers, hollowNodes, runtime, timers, slice, port };
+  const namedDirectory = dataDirectory(name);
+  const mark: ClusterMark = {
+    namedDirectory,
+    directory: await Deno.realPath(namedDirectory),
+    network: linkOf("self/ns/net"),
+    spec: { ...required, ...omitUndefined({ podCidr, serviceCidr, enclosed, criAddress, cni, kindName }) },
+    ca: await readTextIfPresent(`${namedDirectory}/${layout.pki}/ca.crt`) ?? "",
+  };
+  // Components work in the cluster's directory, where a relative SAUROPOD_HOME would mean another place.
+  return { [variable]: JSON.stringify(mark), SAUROPOD_HOME: homeDirectory() };
+}
+
+/** This process's mark, for children that do not inherit its environment. */
+export function ownMark(): Record<string, string> {
+  const mark = Deno.env.get(variable);
+  return mark === undefined ? {} : { [variable]: mark };
+}
+
+/**
+ * The clusters that have a process on this machine, in any home. Anyone can put a mark into an environment, and a container
+ * may have a home of the same path, so only this user's processes in this PID and network namespace count.
+ */
+export function markedClusters(): MarkedCluster[] {
+  const [pids, network] = [linkOf("self/ns/pid"), linkOf("self/ns/net")];
+  const found = new Map<string, MarkedCluster>();
+  for (const pid of runningPids()) {
+    const entry = tryRead(`/proc/${pid}/environ`)?.split("\0").find((each) => each.startsWith(`${variable}=`));
+    const mark = entry === undefined ? null : parseMark(entry.slice(variable.length + 1));
+    if (mark === null || mark.network !== network || linkOf(`${pid}/ns/pid`) !== pids) continue;
+    const process = identify(pid);
+    if (process === null || realUidOf(pid) !== Deno.uid()) continue;
+    const key = `${mark.spec.clusterId} ${mark.directory}`;
+    found.getOrInsertComputed(key, () => ({ ...mark, processes: [] })).processes.push(process);
+  }
+  return [...found.values()];
+}
+
+/** The working directories of the cluster's processes, which follow its directory when that is renamed. */
+export function workingDirectories({ processes }: MarkedCluster): string[] {
+  return [...new Set(processes.map(({ pid }) => linkOf(`${pid}/cwd`)))].filter((path) => path !== "");
+}
+
+function parseMark(text: string): ClusterMark | null {
+  try {
+    const { namedDirectory, directory, network, spec, ca } = JSON.parse(text);
+    if (![namedDirectory, directory, network, ca].every((each) => typeof each === "string")) return null;
+    return { namedDirectory, directory, network, ca, spec: parseSpec(JSON.stringify(spec), variable) };
+  } catch {
+    return null;
+  }
+}
+
+function realUidOf(pid: number): number {
+  return Number(/^Uid:\s+(\d+)/m.exec(tryRead(`/proc/${pid}/status`) ?? "")?.[1]);
+}
+
+/** The target of a link below /proc, or "" if it cannot be read. */
+function linkOf(path: string): string {
+  try {
+    return Deno.readLinkSync(`/proc/${path}`);
+  } catch {
+    return "";
+  }
+}

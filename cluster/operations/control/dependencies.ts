@@ -1,0 +1,32 @@
+import { isCompiled } from "../../../platform/program/mod.ts";
+import { makeBundle, type Program } from "../../directory/mod.ts";
+import { downloadMs, failedError, outputWithin } from "../../system/mod.ts";
+import { componentKinds, entryOf } from "../../model/mod.ts";
+
+/**
+ * Brings every component's npm packages into a bundle or Deno's cache, once, before twenty processes would each try. Cheap when
+ * they are there already.
+ */
+export async function fetchDependencies(program: Program): Promise<void> {
+  // The npm package has them inside.
+  if (isCompiled() || await makeBundle(program)) return;
+  const { code, stderr } = await outputWithin("npm packages to be downloaded", downloadMs, program.deno, {
+    args: [
+      "cache",
+      "--quiet",
+      `--config=${program.file("deno.json")}`,
+      program.file("cluster/entry/supervisor.ts"),
+      // No one imports it: its comments are what kubectl explain shows.
+      "npm:@kubernetes/client-node@2.0.1",
+      ...componentKinds.map((kind) => program.file(`cluster/entry/${entryOf(kind)}.ts`)),
+    ],
+    stdin: "null",
+    stdout: "null",
+    stderr: "piped",
+  });
+  if (code !== 0) {
+    throw failedError(`Cannot fetch the dependencies:\n${new TextDecoder().decode(stderr).trim()}`, {
+      hint: "the npm registry must be reachable the first time",
+    });
+  }
+}

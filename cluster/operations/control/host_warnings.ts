@@ -1,0 +1,50 @@
+/** This module has the warnings about the machine that `up` and `start` print. */
+import type { Platform } from "../../../platform/mod.ts";
+import { chooseRuntime, endsAtLogout, readClusterCgroup } from "../../host/runtime/mod.ts";
+import { controllersOf, failedError, judgeDelegated, tryCgroup } from "../../system/mod.ts";
+import { findEgressProblem, findIdsProblem } from "../../host/rootless/mod.ts";
+import { hiddenRanges, readRoutedCidrs } from "../../host/network/mod.ts";
+import { type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
+
+export const logoutProblem = {
+  says: "A cluster ends when you log out (start resumes it)",
+  way: "deno task cluster doctor --fix, or loginctl enable-linger, keeps it running",
+} as const;
+
+/** Describes what limits a running cluster's containers on this host, each with its fix. */
+export async function hostWarnings(
+  spec: ClusterSpec,
+  supervisorPid: number,
+  platform: Platform,
+): Promise<string[]> {
+  const { name, runtime } = spec;
+  if (!runtimeOf({ runtime }).managesContainers) return [];
+  const cgroup = await readClusterCgroup(name);
+  const limits = cgroup === null ? await tryCgroup(platform) : await judgeDelegated(await controllersOf(cgroup));
+  const common = [...limits, ...hiddenRanges(spec, await readRoutedCidrs())];
+  if (!isRootless(spec)) return common;
+  const hasScope = cgroup?.includes("/user@") === true;
+  const logout = await endsAtLogout({ hasScope }) ? `${logoutProblem.says}: ${logoutProblem.way}` : null;
+  return [...common, await findIdsProblem(supervisorPid), await findEgressProblem(name, supervisorPid), logout]
+    .filter((line) => line !== null);
+}
+
+/** A reboot may have undone what let the cluster run. @throws CliError with the cause and the cure */
+export async function requireContainers({ name, runtime }: ClusterSpec): Promise<void> {
+  if (!runtimeOf({ runtime }).managesContainers) return;
+  const { obstacles } = await chooseRuntime(runtime);
+  if (obstacles.length === 0) return;
+  throw failedError(`Cluster "${name}" cannot start, because containers cannot run here now`, {
+    hint: obstacles.join(". "),
+  });
+}
+
+/** The last lines of `up` and `start` for a cluster that runs no images. */
+export function fallbackNotice({ runtime, workers, containerObstacle }: ClusterSpec): string[] {
+  if (runtimeOf({ runtime }).images !== "built-in" || workers === 0) return [];
+  if (containerObstacle === undefined) return ["Runtime process: only the built-in images run"];
+  return [
+    "WARNING: containers cannot run here, so only the built-in images run (runtime process), and nginx will not.",
+    `${containerObstacle}. Then make the cluster again: down, and up.`,
+  ];
+}

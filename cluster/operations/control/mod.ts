@@ -1,0 +1,39 @@
+/** Finding, asking, starting and stopping a cluster's processes, and removing what they leave. */
+export { claimDirectory, removeTree } from "./claim.ts";
+export { readProcessTable } from "./cleanup.ts";
+export {
+  applySpec,
+  type ClusterControl,
+  componentsReady,
+  markStale,
+  readRecord,
+  replaceComponent,
+  writeRecord,
+} from "./cluster_control.ts";
+export { fetchDependencies } from "./dependencies.ts";
+export {
+  currentDirectoryOf,
+  displacementOf,
+  displacements,
+  requireInPlace,
+  restoreFromMark,
+  runningClustersOf,
+} from "./displaced.ts";
+export { fallbackNotice, hostWarnings, logoutProblem, requireContainers } from "./host_warnings.ts";
+export { withNodeLeasesRenewed } from "./node_leases.ts";
+export {
+  askFaults,
+  askSettledStatus,
+  askStatus,
+  endRecorded,
+  failureDetails,
+  launchPortForwarder,
+  launchSupervisor,
+  liveControl,
+  recordedProcesses,
+  removeData,
+  removeRoutes,
+  requireRunning,
+  stopProcesses,
+  type SupervisorStatus,
+} from "./processes.ts";

@@ -1,0 +1,372 @@
+import { poll } from "../../../platform/async/mod.ts";
+import type { ClusterNetwork } from "../../../containers/mod.ts";
+import type { Platform, ProcessId } from "../../../platform/mod.ts";
+import {
+  changeSpec,
+  dataDirectory,
+  denoRun,
+  EntryFiles,
+  keepProgram,
+  layout,
+  readSpec,
+  removeProgram,
+  requireSpec,
+  requireWritable,
+} from "../../directory/mod.ts";
+import {
+  atSocket,
+  callControl,
+  type ComponentStatus,
+  type ControlRequest,
+  type ControlResponse,
+  inDirectory,
+} from "../../host/supervisor/mod.ts";
+import {
+  allGone,
+  asProcess,
+  CliError,
+  type Command,
+  DeadlineError,
+  endProcesses,
+  entriesOf,
+  exists,
+  failedError,
+  fieldsOf,
+  identify,
+  notReadyError,
+  parseProcess,
+  readTextIfPresent,
+  recordProcess,
+  runningProcess,
+  spawnDetached,
+  stretched,
+  withDeadline,
+} from "../../system/mod.ts";
+import { completeIdentities } from "../../host/pki/mod.ts";
+import { markRemoved, removeDirectory, removeTree } from "./claim.ts";
+import { type ClusterSpec, engineFlags, isRootless, processesOf, runtimeOf } from "../../model/mod.ts";
+import type { FaultChange, PublishResult } from "../../host/faults/mod.ts";
+import { toolPlatform } from "../../host/access/mod.ts";
+import {
+  findIdMappings,
+  inNamespacesOf,
+  inOwnNetwork,
+  inUserNamespace,
+  respawning,
+  startUserNetworking,
+} from "../../host/rootless/mod.ts";
+import { inHelperScope, supervisorPlacement } from "../../host/runtime/mod.ts";
+import { readProcessTable, removeRuntimeState, sweepContainers } from "./cleanup.ts";
+import { markEnvironment } from "./cluster_mark.ts";
+import { currentDirectoryOf, holdsOnlyRemains, runningClustersOf, wasStartedIn } from "./displaced.ts";
+import { clusterNetworkOf, disconnectPods, releaseSlice } from "../../host/network/mod.ts";
+import type { ClusterControl } from "./cluster_control.ts";
+
+/** Starting, watching and ending a cluster's processes from outside: what the CLI and the SDK share. */
+
+const stopGraceMs = 6_000;
+/** A supervisor that has died is noticed at once, so this only bounds one that is slow. */
+const supervisorStartMs = 60_000;
+const responseMs = 10_000;
+/** The supervisor ends the wait sooner, unless the cluster took longer than this to start. */
+const standbysMs = 120_000;
+/** For requests that end processes, each of which may use up its grace period. */
+const slowResponseMs = 60_000;
+/** For each clean-up step that depends on another program or on the kernel. */
+const cleanUpMs = 30_000;
+const markedRounds = 5;
+
+export type SupervisorStatus = ControlResponse & { op: "status" };
+
+/** Asks the cluster's supervisor. Null: none runs. @throws DeadlineError when it runs and does not respond */
+async function ask(name: string, request: ControlRequest, platform: Platform): Promise<ControlResponse | null> {
+  const ms = stretched(request.op === "status" || request.op === "faults" ? responseMs : slowResponseMs);
+  const expiry = new AbortController();
+  const timer = platform.timers.schedule(ms, () => {
+    const hint = `--wait gives more time; deno task cluster stop --name ${name} ends it, and start resumes the cluster`;
+    expiry.abort(new DeadlineError(`the supervisor of cluster "${name}", which does not answer`, ms, hint));
+  });
+  try {
+    const call = (path: string) => callControl(platform.network, `unix:${path}`, request, expiry.signal);
+    return await atSocket(name, layout.control, call);
+  } finally {
+    timer.cancel();
+  }
+}
+
+/**
+ * How every component stands; null when no supervisor runs.
+ * @param options.whileReady waits a little for another number of components to be ready
+ * @throws DeadlineError when it runs and does not respond
+ */
+export async function askStatus(
+  name: string,
+  platform: Platform,
+  options: { readonly whileReady?: number } = {},
+): Promise<SupervisorStatus | null> {
+  const answer = await ask(name, { op: "status", ...options }, platform);
+  return answer?.op === "status" ? answer : null;
+}
+
+/** {@linkcode askStatus}, once the standbys that `up` has not waited for are ready. One that is slow is reported as it is. */
+export async function askSettledStatus(name: string, platform: Platform): Promise<SupervisorStatus | null> {
+  let status: SupervisorStatus | null = null;
+  await poll(platform, { timeoutMs: standbysMs, intervalMs: 50 }, async () => {
+    status = await askStatus(name, platform);
+    return !status?.components.some(({ imminent }) => imminent);
+  });
+  return status;
+}
+
+/**
+ * Changes what is broken on purpose (null: only asks); resolves when the components know of it.
+ * @throws CliError when no supervisor answers
+ */
+export async function askFaults(name: string, change: FaultChange | null, platform: Platform): Promise<PublishResult> {
+  const answer = await ask(name, { op: "faults", change }, platform);
+  if (answer?.op === "faults") return answer;
+  throw refusal(name, answer);
+}
+
+/** How every component stands. @throws CliError when no supervisor answers */
+export async function requireRunning(name: string, platform: Platform): Promise<SupervisorStatus> {
+  const status = await askSettledStatus(name, platform);
+  if (status === null) throw refusal(name, null);
+  return status;
+}
+
+export function liveControl(name: string, platform = toolPlatform()): ClusterControl {
+  const directory = dataDirectory(name);
+  async function order(request: ControlRequest): Promise<void> {
+    const answer = await ask(name, request, platform);
+    if (answer?.op !== "done") throw refusal(name, answer);
+  }
+  return {
+    platform,
+    directory,
+    readSpec: () => requireSpec(name),
+    changeSpec: (change) => changeSpec(directory, change),
+    issueCertificates: completeIdentities,
+    processesOf,
+    status: () => requireRunning(name, platform),
+    reload: () => order({ op: "reload" }),
+    replace: (component) => order({ op: "replace", name: component }),
+    inDirectory: (work) => inDirectory(directory, work),
+  };
+}
+
+function refusal(name: string, answer: ControlResponse | null): CliError {
+  if (answer?.op === "refused") return notReadyError(answer.reason);
+  return notReadyError(`Cluster "${name}" does not run`, { hint: `deno task cluster start --name ${name}` });
+}
+
+/**
+ * Starts the detached supervisor, in namespaces of its own where that is the cluster's way, and waits until it answers.
+ * @param options.beside a process of the cluster that runs already, and has those namespaces
+ */
+export async function launchSupervisor(
+  spec: ClusterSpec,
+  platform: Platform,
+  { beside, defersStandbys }: {
+    readonly beside?: ProcessId | undefined;
+    readonly defersStandbys?: boolean | undefined;
+  } = {},
+): Promise<void> {
+  const { name } = spec;
+  const directory = dataDirectory(name);
+  await requireWritable(directory);
+  await Deno.mkdir(`${directory}/${layout.run}`, { recursive: true, mode: 0o700 });
+  await Deno.mkdir(`${directory}/${layout.logs}`, { recursive: true, mode: 0o700 });
+  if (isRootless(spec)) await launchPortForwarder(spec, platform);
+  const ids = isRootless(spec) ? (await findIdMappings()).ids : null;
+  const inNamespaces = (command: Command) =>
+    beside === undefined ? inOwnNetwork(command, ids) : inNamespacesOf(command, beside.pid);
+  const inCgroup = await supervisorPlacement(spec, beside !== undefined);
+  await launch({
+    spec,
+    what: "supervisor",
+    flags: defersStandbys ? ["--defer-standbys"] : [],
+    wrap: (command) => inCgroup(isRootless(spec) ? inNamespaces(command) : command),
+    isThere: async () => await askStatus(name, platform) !== null,
+  }, platform);
+  const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
+  if (!isRootless(spec) || supervisor === null) return;
+  // pasta and slirp4netns find the namespaces by the supervisor's pid, so a new supervisor needs a new one.
+  await endRecorded(name, [layout.userNetworkingPid]);
+  await startUserNetworking(name, supervisor.pid, await markEnvironment(spec));
+}
+
+/** Ends the processes that these files of the cluster name. */
+export async function endRecorded(name: string, files: readonly string[]): Promise<void> {
+  const found = await Promise.all(files.map((file) => runningProcess(`${dataDirectory(name)}/${file}`)));
+  await endProcesses(found.filter((each) => each !== null), stretched(stopGraceMs));
+}
+
+/** Starts a rootless cluster's port forwarder, unless it runs already. It is restarted whenever it exits. */
+export async function launchPortForwarder(spec: ClusterSpec, platform: Platform): Promise<void> {
+  const { name } = spec;
+  const directory = dataDirectory(name);
+  const isRunning = async (file: string) => await runningProcess(`${directory}/${file}`) !== null;
+  if (await isRunning(layout.forwarderRespawnPid) || await isRunning(layout.forwarderPid)) return;
+  const { ids } = await findIdMappings();
+  const keeper = await launch({
+    spec,
+    what: "gate",
+    wrap: (command) => inHelperScope(name, "gate", respawning(inUserNamespace(command, ids))),
+    isThere: () => isRunning(layout.forwarderPid),
+  }, platform);
+  await recordProcess(`${directory}/${layout.forwarderRespawnPid}`, keeper);
+}
+
+interface Launch {
+  readonly spec: ClusterSpec;
+  /** The name of its file in `entry/`, and of its log. */
+  readonly what: "supervisor" | "gate";
+  readonly flags?: readonly string[];
+  readonly wrap: (command: Command) => Command | Promise<Command>;
+  readonly isThere: () => Promise<boolean>;
+}
+
+/** Starts a process that outlives this one. @return what was started: the process itself, or who keeps it running */
+async function launch(
+  { spec, what, flags = [], wrap, isThere }: Launch,
+  platform: Platform,
+): Promise<ProcessId | null> {
+  const { name } = spec;
+  const directory = dataDirectory(name);
+  const own = await keepProgram(name);
+  const log = `${directory}/${layout.logs}/${what}.log`;
+  using entries = new EntryFiles(own);
+  const command = await wrap(denoRun(own, [engineFlags], entries.of(what), directory, ...flags));
+  const child = spawnDetached(command, log, { env: await markEnvironment(spec) });
+  child.unref();
+  const options = { timeoutMs: stretched(supervisorStartMs), intervalMs: 10 };
+  const outcome = await poll(
+    platform,
+    options,
+    async () => await isThere() ? "started" : identify(child.pid) === null && "ended",
+  );
+  if (outcome !== "started") throw failedError(`The ${what} did not start`, { hint: `see ${log}` });
+  return identify(child.pid);
+}
+
+/**
+ * Ends every process of the cluster, also those that a killed supervisor left behind, and those whose directory was
+ * deleted or moved. Idempotent.
+ * @param containerGraceMs how long programs in containers may take to end in good order
+ */
+export async function stopProcesses(name: string, platform: Platform, containerGraceMs = 0): Promise<void> {
+  const directory = dataDirectory(name);
+  const { own, original } = runningClustersOf(name);
+  // The pid files, cgroups and addresses that a copy names are the original's.
+  if (original !== null) return;
+  if (own.length === 0 && !await Deno.stat(directory).then((info) => info.isDirectory, () => false)) return;
+  const movedTo = own.flatMap((each) => currentDirectoryOf(each) ?? []);
+  // The status tells sooner than the shutdown whether the supervisor responds at all.
+  const answered = await askStatus(name, platform)
+    .then((status) => status && ask(name, { op: "shutdown" }, platform))
+    .catch(() => null);
+  const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
+  if (supervisor !== null) {
+    // After an answer it ends by itself; SIGKILL only for one that hangs or that never heard the request.
+    if (answered !== null) await allGone([supervisor], stretched(stopGraceMs));
+    await endProcesses([supervisor], stretched(stopGraceMs));
+  }
+  await endProcesses(await recordedProcesses(directory), stretched(stopGraceMs));
+  await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid, layout.userNetworkingPid]);
+  await endMarkedProcesses(name);
+  const spec = await readSpec(name).catch(() => null) ?? own[0]?.spec ?? null;
+  if (spec !== null) {
+    await withDeadline("CNI plug-ins", cleanUpMs, disconnectPods(spec, directory, platform)).catch((error) => {
+      platform.log.error("CNI plug-ins failed to clean up pod networks", { error: String(error) });
+    });
+  }
+  const isPlain = spec !== null && runtimeOf(spec).images === "built-in";
+  const startedIn = own.map((each) => each.directory);
+  await sweepContainers(name, { graceMs: containerGraceMs, isPlain }, startedIn);
+  if (spec !== null) {
+    await cleanUp("cgroups and mounts", removeRuntimeState(spec, [...startedIn, ...movedTo], platform), platform);
+  }
+  await cleanUp("the pod network", (await networkOf(spec, platform))?.tearDown(), platform);
+  for (const each of own) {
+    // The components have created parts of their directory again, at the path from which it was moved.
+    // Volumes there may hold what pods have written since.
+    const isDisposable = await holdsOnlyRemains(each.directory) && !exists(`${each.directory}/${layout.volumes}`);
+    if (!wasStartedIn(each, directory) && isDisposable) await removeTree(each.directory, platform);
+  }
+  const { state, staleComponents, supervisorPid, forwarderRespawnPid, forwarderPid, userNetworkingPid } = layout;
+  for (const entry of [state, staleComponents, supervisorPid, forwarderRespawnPid, forwarderPid, userNetworkingPid]) {
+    await Deno.remove(`${directory}/${entry}`).catch(() => {});
+  }
+  await removeSockets(`${directory}/${layout.run}`);
+  await removeProgram(name);
+}
+
+/** Ends the processes that no pid file names. Containers are left to the sweep, which gives them their grace period. */
+async function endMarkedProcesses(name: string): Promise<void> {
+  // A supervisor or a shell may start a process just before it ends itself.
+  for (let round = 0; round < markedRounds; round++) {
+    const { own } = runningClustersOf(name);
+    if (own.length === 0) return;
+    const { marked: containers } = readProcessTable(name, own.map((each) => each.directory));
+    const processes = own.flatMap((each) => each.processes).filter(({ pid }) => !containers.has(pid));
+    if (processes.length === 0) return;
+    await endProcesses(processes, stretched(stopGraceMs));
+  }
+}
+
+/** A step that hangs is reported, and does not keep `stop` and `down` from finishing. */
+async function cleanUp(what: string, step: Promise<void> | undefined, { log }: Platform): Promise<void> {
+  await withDeadline(`the removal of ${what}`, cleanUpMs, Promise.resolve(step)).catch((error) => {
+    if (!(error instanceof DeadlineError)) throw error;
+    log.error(error.message);
+  });
+}
+
+/** Returns the processes that a supervisor has started, whether they are alive or not. */
+export async function recordedProcesses(directory: string): Promise<ProcessId[]> {
+  const { components } = fieldsOf(await readTextIfPresent(`${directory}/${layout.state}`));
+  return Array.isArray(components) ? components.flatMap((each) => asProcess(each) ?? []) : [];
+}
+
+async function removeSockets(directory: string): Promise<void> {
+  for (const name of await entriesOf(directory) ?? []) {
+    if (name.endsWith(".sock")) await Deno.remove(`${directory}/${name}`).catch(() => {});
+  }
+}
+
+/** Null where all is on the loopback or went with the cluster's namespaces, and for a cluster that was not made to its end. */
+async function networkOf(spec: ClusterSpec | null, platform: Platform): Promise<ClusterNetwork | null> {
+  return spec === null || isRootless(spec)
+    ? null
+    : await clusterNetworkOf(spec, `${dataDirectory(spec.name)}/${layout.network}`, platform);
+}
+
+/** The routes that keep packets for a stopped cluster's addresses on this machine. Idempotent. */
+export async function removeRoutes(name: string, platform: Platform): Promise<void> {
+  if (runningClustersOf(name).original !== null) return;
+  const spec = await readSpec(name).catch(() => null);
+  await cleanUp("the route to pods", (await networkOf(spec, platform))?.removeUnreachableRoutes(), platform);
+}
+
+/** Removes everything the cluster has on disk and frees its addresses. Its processes have ended. Idempotent. */
+export async function removeData(name: string, platform: Platform): Promise<void> {
+  await removeRoutes(name, platform);
+  await markRemoved(name);
+  await releaseSlice(name);
+  await removeDirectory(name, platform);
+}
+
+/** The last lines of the logs of components that keep dying, for an error message. */
+export async function failureDetails(spec: ClusterSpec, components: readonly ComponentStatus[]): Promise<string[]> {
+  const lines: string[] = [];
+  const known = new Set(processesOf(spec).map((plan) => plan.name));
+  for (const component of components) {
+    if (component.ready || !known.has(component.name)) continue;
+    const text = await readTextIfPresent(`${dataDirectory(spec.name)}/${layout.logs}/${component.name}.log`) ?? "";
+    lines.push(`--- ${component.name} (${component.state}, ${component.restarts} restarts)`);
+    lines.push(...text.trimEnd().split("\n").slice(-20));
+    if (lines.length > 60) break;
+  }
+  return lines;
+}

@@ -1,0 +1,160 @@
+/**
+ * This module finds changes of the host that affect a cluster: its clock, address and disk. `status` and `doctor` both
+ * report them.
+ */
+import { hasCondition } from "../../../api/conditions.ts";
+import type { Lease, Node } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { leases, nodes, selfSubjectReviews } from "../../../api/resources.ts";
+import { parseTime } from "../../../api/time.ts";
+import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
+import type { ClockStep, Platform } from "../../../platform/mod.ts";
+import { adminClient } from "../../host/access/mod.ts";
+import { dataDirectory, layout } from "../../directory/mod.ts";
+import type { SupervisorStatus } from "../control/mod.ts";
+import { addressProblem } from "../machines/mod.ts";
+import { type ClusterSpec, hasOtherMachines, isWorkerOnly, topologyOf, workersOf } from "../../model/mod.ts";
+import { invalidCertificate } from "../../host/pki/mod.ts";
+
+export interface HostProblem {
+  readonly check: "clock" | "address" | "disk" | "certificates";
+  readonly cause: string;
+  readonly cure: string;
+}
+
+/** Kubelets notice a step within 10 s, and then need a moment to replace every token. */
+const stepSettlesMs = 20_000;
+/** More than a Ready node's Lease can be old. */
+const skewMs = 90_000;
+/** With less, the store may be unable to extend its log. */
+const diskFullBytes = 16 * 1024 * 1024;
+/** The kubelets' default threshold. */
+const diskPressureBytes = 1024 ** 3;
+const responseMs = 3_000;
+
+/** @param status null if the cluster does not run */
+export async function hostProblems(
+  spec: ClusterSpec,
+  status: SupervisorStatus | null,
+  platform: Platform,
+): Promise<HostProblem[]> {
+  const lost = addressProblem(spec);
+  const found: (HostProblem | null)[] = [
+    lost && { check: "address", ...lost },
+    await diskProblem(spec, status !== null, platform),
+  ];
+  if (status !== null) {
+    found.push(stepProblem(status.clockStep), await certificateProblem(spec, platform));
+    if (hasOtherMachines(spec) || spec.joined !== undefined) {
+      const isAtWork = status.components.every(({ ready }) => ready);
+      const problems = await raceTimeout(
+        platform.timers,
+        responseMs,
+        skewProblems(spec, isAtWork, platform).catch(() => null),
+        () => null,
+      );
+      found.push(...problems ?? [found.every((each) => each === null) ? await serverProblem(spec, platform) : null]);
+    }
+  }
+  return found.filter((each) => each !== null);
+}
+
+async function diskProblem(spec: ClusterSpec, isRunning: boolean, platform: Platform): Promise<HostProblem | null> {
+  const directory = dataDirectory(spec.name);
+  const { freeBytes } = await platform.disk.space(directory);
+  const mayBeShort = isRunning && (freeBytes < diskPressureBytes || spec.evictionHard !== undefined);
+  const isFull = freeBytes < diskFullBytes;
+  if (!isFull && !(mayBeShort && await hasDiskPressure(spec, platform))) return null;
+  const free = `${Math.floor(freeBytes / 1024 / 1024)} MB are free`;
+  return {
+    check: "disk",
+    cause: isFull
+      ? `The disk of ${directory} is full (${free}), so writes fail`
+      : `The disk of ${directory} is nearly full (${free}), so nodes have DiskPressure and take no pods`,
+    cure: "free some space there, for example with deno task cluster image rm; the cluster then goes on by itself",
+  };
+}
+
+/** All workers of a machine share one disk. */
+async function hasDiskPressure(spec: ClusterSpec, platform: Platform): Promise<boolean> {
+  const [worker] = workersOf(spec);
+  if (worker === undefined) return false;
+  const asking = adminClient(spec, platform).get<Node>(nodes, worker.node)
+    .then((node) => hasCondition(node, "DiskPressure"), () => false);
+  return await raceTimeout(platform.timers, responseMs, asking, () => false);
+}
+
+function stepProblem(step: ClockStep | null | undefined): HostProblem | null {
+  if (!step || step.agoMs >= stepSettlesMs) return null;
+  const how = step.byMs < 0 ? "set back" : "set forward, or the machine was suspended,";
+  return {
+    check: "clock",
+    cause: `The clock was ${how} by ${spanText(step.byMs)} a moment ago: pods' tokens are being issued again`,
+    cure: `wait ${Math.ceil((stepSettlesMs - step.agoMs) / 1000)} s`,
+  };
+}
+
+async function certificateProblem(spec: ClusterSpec, { clock }: Platform): Promise<HostProblem | null> {
+  const file = await invalidCertificate(`${dataDirectory(spec.name)}/${layout.pki}`, clock.now());
+  if (file === null) return null;
+  const otherwise = isWorkerOnly(spec)
+    ? "if it is right, leave and join again"
+    : "the cluster renews its own within a minute";
+  return {
+    check: "certificates",
+    cause: `${layout.pki}/${file} is not valid at ${new Date(clock.now()).toISOString()}, this machine's time`,
+    cure: `check the clock; ${otherwise}`,
+  };
+}
+
+/** @param isAtWork all components run, so a node whose Lease is old would not be Ready */
+async function skewProblems(spec: ClusterSpec, isAtWork: boolean, platform: Platform): Promise<HostProblem[]> {
+  const client = adminClient(spec, platform);
+  const skewOf = (whose: string, time: string | undefined): HostProblem[] => {
+    const aheadMs = (parseTime(time ?? "") ?? NaN) - platform.clock.now();
+    if (!(Math.abs(aheadMs) > skewMs)) return [];
+    const cause = `The clock of ${whose} is ${spanText(aheadMs)} ${aheadMs > 0 ? "ahead of" : "behind"} this machine's`;
+    return [{ check: "clock", cause, cure: "on the machine whose time is wrong: timedatectl set-ntp true" }];
+  };
+  if (isWorkerOnly(spec)) {
+    const { metadata } = await client.create<KubeObject>(selfSubjectReviews, { metadata: {} });
+    return skewOf("the control plane", metadata?.creationTimestamp);
+  }
+  const [{ items: all }, { items: beats }] = await Promise.all([
+    client.list<Node>(nodes),
+    client.list<Lease>(leases, { namespace: "kube-node-lease" }),
+  ]);
+  const ready = new Set(all.filter((node) => isAtWork && hasCondition(node, "Ready")).map((it) => it.metadata?.name));
+  return beats.filter(({ metadata }) => ready.has(metadata?.name) && !/^hollow-\d+$/.test(metadata?.name ?? ""))
+    .flatMap(({ metadata, spec }) => skewOf(`node ${metadata?.name}`, spec?.renewTime));
+}
+
+/** The API does not respond. That is the host's doing if no other control-plane machine can be reached at all. */
+async function serverProblem(spec: ClusterSpec, { network, timers }: Platform): Promise<HostProblem | null> {
+  const others = topologyOf(spec).machines.slice(0, -1);
+  const isReached = await Promise.all(others.map(async ({ address, apiPort }) => {
+    using expiry = abortAfter(timers, responseMs);
+    const connection = await network.streams.dial(`tcp:${address}:${apiPort}`, { signal: expiry.signal })
+      .catch(() => null);
+    connection?.close();
+    return connection !== null;
+  }));
+  const silent = others.filter((_, i) => !isReached[i]);
+  if (silent.length === 0) return null;
+  const moves = silent.map(({ name }) => `${name}=ADDRESS`).join(" ");
+  return {
+    check: "address",
+    cause: `The API does not respond, and nothing answers at ${
+      silent.map((it) => `${it.address} (${it.name})`).join(", ")
+    }`,
+    cure:
+      `start what is off there; after a change of address: deno task cluster machine address ${moves} --name ${spec.name}`,
+  };
+}
+
+function spanText(ms: number): string {
+  const seconds = Math.abs(ms) / 1000;
+  const [size, unit] = ([[86_400, "days"], [3_600, "hours"], [60, "minutes"]] as const)
+    .find(([size]) => seconds >= 1.99 * size) ?? [1, "seconds"];
+  return `${Math.round(seconds / size)} ${unit}`;
+}

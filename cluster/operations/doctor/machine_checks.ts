@@ -1,0 +1,231 @@
+import { kubernetesVersion } from "../../../api/version.ts";
+import { oldestTestedKernel, type RuntimeChoice } from "../../host/runtime/mod.ts";
+import { logoutProblem } from "../control/mod.ts";
+import { hasPodNetwork, runtimeOf } from "../../model/mod.ts";
+import { type Check, limited, missing, ok } from "./finding.ts";
+import { installCommand } from "./packages.ts";
+
+/** The input of {@linkcode machineChecks}. */
+export interface MachineFacts {
+  readonly os: string;
+  /** `6.1.0-18-amd64` */
+  readonly kernel: string;
+  readonly isRoot: boolean;
+  /** The runtime that `up` would choose. */
+  readonly choice: RuntimeChoice;
+  /** Why containerd or CRI-O cannot be used, with the way out; null: one listens. */
+  readonly criProblem: { readonly says: string; readonly way: string } | null;
+  /** One sentence, with the remedy, for each container limit that would not be enforced. */
+  readonly limitProblems: readonly string[];
+  /** A rootless cluster would end when its user logs out. */
+  readonly endsAtLogout: boolean;
+  /** Names of programs on the PATH, of those that somebody asks for here. */
+  readonly programs: ReadonlySet<string>;
+  /** Why an ordinary user's containers have one user only, with the way out; null: they have many. */
+  readonly idsProblem: string | null;
+  /** The limit of inotify instances for one user; null where there is none. */
+  readonly inotifyInstances: number | null;
+  /** That one process may have, at most. */
+  readonly openFiles: number | null;
+  /** The disk that holds the clusters. */
+  readonly disk: { readonly path: string; readonly freeBytes: number };
+  /** Null where unknown. */
+  readonly availableMemoryBytes: number | null;
+  /** Milliseconds since 1970. */
+  readonly now: number;
+  /** When this program's newest file was written. */
+  readonly programWrittenAt: number;
+  readonly env: Readonly<Record<string, string>>;
+  /** Ports at which some program listens for all addresses of this machine. */
+  readonly takenPorts: readonly number[];
+  /** Pids of clusters' processes whose directory has gone. */
+  readonly strays: readonly number[];
+  /** `v1.35.1`; null: there is none. */
+  readonly kubectl: string | null;
+}
+
+const gigabyte = 1e9;
+/** Images, logs and the stores' files soon take this much space. */
+const diskWanted = 2 * gigabyte;
+/** Three of each component and three workers, with some pods. */
+const memoryWanted = 2.5 * gigabyte;
+/** The balancer takes 4,096 clients, and has two sockets for each. */
+const openFilesWanted = 10_000;
+/** Each pod that watches its files takes one; distributions give 128 to a user, and all pods are one user's. */
+const inotifyWanted = 512;
+const proxyVariables = ["HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"];
+const podRange = "10.0.0.0/8";
+
+const cannotIsolate = "Containers of any image cannot be isolated";
+
+/** The checks of a machine, in the order in which they are reported. */
+export const machineChecks: readonly Check<MachineFacts>[] = [
+  {
+    name: "runtime",
+    judge({ choice }) {
+      const { runtime, obstacles, isRootless } = choice;
+      const { summary, managesContainers, usesCriSocket } = runtimeOf(choice);
+      const where = managesContainers && isRootless ? ", rootless" : "";
+      const says = `${runtime}: ${summary}${where}`;
+      if (usesCriSocket && isRootless) {
+        return missing("Only root can set up pod networks for a CRI runtime", "use sudo");
+      }
+      if (hasPodNetwork(choice)) {
+        return obstacles.length === 0 ? ok(says) : obstacles.flatMap((each) => missing(cannotIsolate, each));
+      }
+      if (obstacles.length === 0) return ok(`${says}, as asked for; container would isolate any image here`);
+      if (choice.isFallback) {
+        return obstacles.flatMap((each) => missing(`${cannotIsolate}; only built-in ones run`, each));
+      }
+      return [...ok(says), ...obstacles.flatMap((each) => limited(cannotIsolate, each))];
+    },
+  },
+  {
+    name: "containerd",
+    judge({ choice, criProblem }) {
+      if (!runtimeOf(choice).usesCriSocket) return [];
+      return criProblem === null ? ok("a CRI runtime is listening") : missing(criProblem.says, criProblem.way);
+    },
+  },
+  {
+    name: "kernel",
+    judge({ os, kernel }) {
+      if (os !== "linux") return [];
+      const [major = 0, minor = 0] = kernel.split(".").map((part) => parseInt(part, 10));
+      const [testedMajor, testedMinor] = oldestTestedKernel;
+      if (major > testedMajor || (major === testedMajor && minor >= testedMinor)) return ok(`Linux ${kernel}`);
+      const tested = oldestTestedKernel.join(".");
+      return limited(
+        `Linux ${kernel} is older than any that was tested`,
+        `if containers fail, upgrade to ${tested} or later`,
+      );
+    },
+  },
+  {
+    name: "limits",
+    judge({ limitProblems, choice }) {
+      if (!runtimeOf(choice).managesContainers) return [];
+      if (limitProblems.length === 0) return ok("cgroups limit cpu, memory, pids");
+      return limitProblems.flatMap((each) => limited("Some container limits are not enforced", each));
+    },
+  },
+  {
+    name: "logout",
+    judge({ choice, endsAtLogout }) {
+      if (!runtimeOf(choice).managesContainers || !choice.isRootless) return [];
+      return endsAtLogout ? limited(logoutProblem.says, logoutProblem.way) : ok("clusters keep running after logout");
+    },
+  },
+  {
+    name: "way out",
+    judge({ choice, programs, isRoot }) {
+      if (!runtimeOf(choice).managesContainers || !choice.isRootless) return [];
+      const found = ["pasta", "slirp4netns"].find((each) => programs.has(each));
+      if (found !== undefined) return ok(`${found} is installed, for UDP; up says if it does not work`);
+      const way = installCommand("slirp4netns", { found: programs, isRoot });
+      return limited("Pods reach other networks by TCP alone, not by UDP", way);
+    },
+  },
+  {
+    name: "users",
+    judge({ choice, idsProblem }) {
+      if (!runtimeOf(choice).managesContainers || !choice.isRootless) return [];
+      if (idsProblem === null) return ok("containers can run as any user that their images name");
+      const [says = "", way = ""] = idsProblem.split(". More users: ");
+      return limited(says, way);
+    },
+  },
+  {
+    name: "ports",
+    judge({ takenPorts }) {
+      if (takenPorts.length === 0) return ok("free");
+      const ports = takenPorts.join(", ");
+      const says = `Another program listens at port ${ports} of all addresses: another Kubernetes, perhaps`;
+      return missing(says, `ss -ltnp 'sport = :${takenPorts[0]}' shows which; end it`);
+    },
+  },
+  {
+    name: "leftovers",
+    judge({ strays }) {
+      if (strays.length === 0) return [];
+      const says = `${strays.length} processes belong to clusters whose files were removed`;
+      return limited(says, `kill ${strays.join(" ")}`);
+    },
+  },
+  {
+    name: "disk",
+    judge({ disk: { path, freeBytes } }) {
+      const free = `${(freeBytes / gigabyte).toFixed(1)} GB are free at ${path}`;
+      if (freeBytes >= diskWanted) return ok(free);
+      return limited(`Only ${free}`, "make room: deno task cluster image rm; or set SAUROPOD_HOME to another disk");
+    },
+  },
+  {
+    name: "memory",
+    judge({ availableMemoryBytes: bytes }) {
+      if (bytes === null) return [];
+      const free = `${(bytes / gigabyte).toFixed(1)} GB are free`;
+      if (bytes >= memoryWanted) return ok(free);
+      return limited(`Only ${free}: that is little for three control planes`, "deno task cluster up --all-in-one");
+    },
+  },
+  {
+    name: "open files",
+    judge({ openFiles }) {
+      if (openFiles === null) return [];
+      if (openFiles >= openFilesWanted) return ok(`${openFiles} a process`);
+      return limited(`A process may open ${openFiles} files: too few for many clients`, "ulimit -Hn 65536, as root");
+    },
+  },
+  {
+    name: "inotify",
+    judge({ inotifyInstances: instances, choice, isRoot }) {
+      if (instances === null || runtimeOf(choice).images === "none") return [];
+      if (instances >= inotifyWanted) return ok(`${instances} programs may watch files`);
+      return limited(
+        `Only ${instances} programs of one user may watch files: with many pods some end with "too many open files"`,
+        `${isRoot ? "" : "sudo "}sysctl -w fs.inotify.max_user_instances=${inotifyWanted}`,
+      );
+    },
+  },
+  {
+    name: "clock",
+    judge({ now, programWrittenAt }) {
+      const time = new Date(now).toISOString().replace(/\..*/, "Z");
+      if (now >= programWrittenAt) return ok(time);
+      return missing(
+        `The clock says ${time}, which is before this program was written: registries' certificates are not valid yet`,
+        "set it: timedatectl set-ntp true",
+      );
+    },
+  },
+  {
+    name: "proxy",
+    judge({ env, choice }) {
+      const [name, url] = Object.entries(env).find(([each, value]) => proxyVariables.includes(each) && value !== "") ??
+        [];
+      if (name === undefined || url === undefined) return [];
+      if (!URL.canParse(url)) return missing(`${name}=${url} is no URL: images cannot be pulled`, `unset ${name}`);
+      const beside = env["no_proxy"] ?? env["NO_PROXY"] ?? "";
+      const hasAddresses = hasPodNetwork(choice) && !choice.isRootless;
+      if (!hasAddresses || beside === "*" || beside.split(",").includes(podRange)) {
+        return ok(`images are pulled through ${new URL(url).host}`);
+      }
+      return limited(
+        "Requests to pods and Services from this machine go to the HTTP proxy, which cannot reach them",
+        `export NO_PROXY=${beside === "" ? "" : `${beside},`}${podRange}`,
+      );
+    },
+  },
+  {
+    name: "kubectl",
+    judge({ kubectl }) {
+      if (kubectl === null) return ok("deno task cluster kubectl fetches one");
+      const minorOf = (version: string) => Number(/^v1\.(\d+)/.exec(version)?.[1] ?? NaN);
+      const own = minorOf(kubernetesVersion);
+      if (Math.abs(minorOf(kubectl) - own) <= 1) return ok(kubectl);
+      const says = `kubectl ${kubectl} is more than one minor version from this Kubernetes, ${kubernetesVersion}`;
+      return limited(says, `install one from 1.${own - 1} to 1.${own + 1}`);
+    },
+  },
+];

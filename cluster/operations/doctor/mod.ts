@@ -1,0 +1,8 @@
+/** The checks of `doctor`, and its fixes. */
+export { clusterChecks } from "./cluster_checks.ts";
+export { judgeAll, type NamedFinding } from "./finding.ts";
+export { type Fix, planFixes } from "./fixes.ts";
+export { type HostProblem, hostProblems } from "./host_problems.ts";
+export { machineChecks } from "./machine_checks.ts";
+export { readClusters } from "./read_clusters.ts";
+export { readMachine } from "./read_machine.ts";

@@ -1,0 +1,57 @@
+import { X509Certificate } from "node:crypto";
+import type { Platform } from "../../../platform/mod.ts";
+import { DeadlineError, isAlive } from "../../system/mod.ts";
+import { clusterDirectories, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
+import { askSettledStatus, recordedProcesses } from "../control/mod.ts";
+import { findFirewallFor } from "../../host/network/mod.ts";
+import { type ClusterSpec, hasPodNetwork, isRootless } from "../../model/mod.ts";
+import type { ClusterFacts } from "./cluster_checks.ts";
+import { hostProblems } from "./host_problems.ts";
+
+/** Every cluster of this user, also a half-made one. */
+export async function readClusters(platform: Platform): Promise<ClusterFacts[]> {
+  return await Promise.all((await clusterDirectories()).map((name) => readCluster(name, platform)));
+}
+
+async function readCluster(name: string, platform: Platform): Promise<ClusterFacts> {
+  const spec = await readSpec(name).catch(() => null);
+  const facts = { name, notReady: [], firewall: null, certificate: null, now: platform.clock.now() };
+  if (spec === null) return { ...facts, state: "broken" };
+  const status = await askSettledStatus(name, platform).catch((error) => {
+    if (error instanceof DeadlineError) return "unresponsive" as const;
+    throw error;
+  });
+  if (status === "unresponsive") return { ...facts, state: status };
+  const problems = await hostProblems(spec, status, platform);
+  if (status === null) {
+    const isOrphaned = (await recordedProcesses(dataDirectory(name))).some(isAlive);
+    return { ...facts, problems, state: isOrphaned ? "orphaned" : "stopped" };
+  }
+  return {
+    ...facts,
+    problems,
+    state: "running",
+    notReady: status.components.filter((each) => !each.ready).map((each) => each.name),
+    firewall: await findFirewall(spec, platform),
+    certificate: await firstToEnd(`${dataDirectory(name)}/${layout.pki}`),
+  };
+}
+
+/** In a network of an ordinary user's own there is no other firewall. */
+async function findFirewall(spec: ClusterSpec, platform: Platform): Promise<string | null> {
+  if (!hasPodNetwork(spec) || isRootless(spec) || Deno.uid() !== 0) return null;
+  const directory = `${dataDirectory(spec.name)}/${layout.run}/doctor`;
+  return await findFirewallFor(spec, { directory, owner: dataDirectory(spec.name) }, platform)
+    .catch(() => null); // A kubelet that has just started is trying the same.
+}
+
+async function firstToEnd(directory: string): Promise<ClusterFacts["certificate"]> {
+  let first: ClusterFacts["certificate"] = null;
+  for await (const { name } of Deno.readDir(directory)) {
+    if (!name.endsWith(".crt")) continue;
+    const { validToDate } = new X509Certificate(await Deno.readTextFile(`${directory}/${name}`));
+    const endsAt = validToDate.getTime();
+    if (first === null || endsAt < first.endsAt) first = { file: `${layout.pki}/${name}`, endsAt };
+  }
+  return first;
+}

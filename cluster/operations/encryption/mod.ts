@@ -1,0 +1,123 @@
+/**
+ * Rotates the key for encryption at rest. Every apiserver can read with a key before any writes with it, and a key goes only
+ * after the last value that needs it. So the rotation may be interrupted anywhere, and a second one begins afresh.
+ */
+import { kindsWith } from "../../../api/kinds/gated.ts";
+import { encryptStore } from "../../../apiserver/mod.ts";
+import { utf8 } from "../../../base/bytes.ts";
+import { loadCiphers } from "../../../platform/deno/mod.ts";
+import { layout } from "../../directory/mod.ts";
+import { failedError } from "../../system/mod.ts";
+import {
+  applyConfiguration,
+  changeRoster,
+  machinesBehind,
+  type Published,
+  readConfiguration,
+  readOverview,
+  readRoster,
+  seal,
+} from "../machines/mod.ts";
+import { storeName } from "../../model/mod.ts";
+import { type Reshaping, waitFor, withStore } from "../reshape/mod.ts";
+import { rulesOf, withoutOldKeys, withReadKey, withWriteKey } from "../../host/apiserver/mod.ts";
+
+const pageKeys = 200;
+
+/** @throws CliError */
+export async function rotateKey(reshaping: Reshaping, { dropsOldKeys }: { readonly dropsOldKeys: boolean }) {
+  const { spec, directory, platform: { random }, tell } = reshaping;
+  await requireRotatable(reshaping);
+  let generation = spec.roster === undefined ? 0 : await awaitMachines(reshaping);
+  let text = await readConfiguration(directory);
+  if (rulesOf(text).every(({ providers }) => providers[0]?.kind === "identity")) {
+    throw failedError(`${directory}/${layout.encryption} encrypts nothing: every rule begins with identity`);
+  }
+  async function distribute(next: string, done: string): Promise<void> {
+    text = next;
+    if (spec.roster === undefined) await applyConfiguration(reshaping, text, reshaping.waitMs);
+    else await publish(reshaping, text, ++generation);
+    tell(done);
+  }
+  const name = `key-${random.bytes(4).toHex()}`;
+  const secret = crypto.getRandomValues(new Uint8Array(32)).toBase64();
+  await distribute(withReadKey(text, { name, secret }), `every apiserver can read with the new key ${name}`);
+  await distribute(withWriteKey(text, name), "every apiserver writes with it");
+  tell(`encrypted ${await rewrite(reshaping, text)} objects with it`);
+  if (dropsOldKeys) await distribute(withoutOldKeys(text), "removed the old keys");
+}
+
+async function requireRotatable(reshaping: Reshaping): Promise<void> {
+  const { spec } = reshaping;
+  if (spec.apiServer?.encryption !== true) {
+    throw failedError(`Cluster "${spec.name}" encrypts nothing at rest`, {
+      hint: "up --encrypt-secrets makes one that does",
+    });
+  }
+  if (spec.store !== undefined) {
+    throw failedError("Cannot rotate the key of a cluster whose store is an external etcd", {
+      hint: "docs/security.md says how to do it by hand",
+    });
+  }
+  if (spec.roster === undefined) return;
+  const { roster, up } = await readOverview(reshaping);
+  const isUp = ({ number }: { number: number }) => up.has(storeName(number));
+  const down = roster.machines.find(({ state, members }) => state === "ready" && !members.some(isUp));
+  if (down === undefined) return;
+  throw failedError(`Cannot rotate the key while machine ${down.name} does not respond`, {
+    hint: `start it, or remove it: deno task cluster machine remove ${down.name}`,
+  });
+}
+
+async function publish(reshaping: Reshaping, text: string, generation: number): Promise<void> {
+  const encryptionKeys = { generation, sealed: await seal(reshaping.directory, text) };
+  await changeRoster(reshaping.client, ({ settings }) => {
+    requireGeneration(settings.encryptionKeys?.generation ?? 0, generation - 1);
+    return { settings: { ...settings, encryptionKeys } };
+  });
+  requireGeneration(await awaitMachines(reshaping), generation);
+}
+
+function requireGeneration(found: number, expected: number): void {
+  if (found !== expected) throw failedError("Another machine is rotating the key", { hint: "let it finish" });
+}
+
+/** Waits until all machines use the published keys. @returns their generation */
+async function awaitMachines(reshaping: Reshaping): Promise<number> {
+  let generation = 0;
+  await waitFor(reshaping, async () => {
+    // The apiservers are restarting.
+    const published: Published | null = await readRoster(reshaping.client).catch(() => null);
+    if (published === null) return "The API does not respond";
+    generation = published.settings.encryptionKeys?.generation ?? 0;
+    const [next] = machinesBehind(published.roster, published.settings);
+    return next === undefined ? null : `Machine ${next.name} has not taken over the keys`;
+  }, "all objects stay readable. Start or upgrade that machine (logs machines there says more), and run this again");
+  return generation;
+}
+
+/** Writes every value again that the new key has not encrypted. It works in the store, so no webhook can refuse. */
+async function rewrite(reshaping: Reshaping, text: string): Promise<number> {
+  const { spec, platform } = reshaping;
+  const deps = { ...platform, ciphers: await loadCiphers(), kinds: kindsWith(spec.featureGates) };
+  return await withStore(reshaping, async (plain) => {
+    const store = encryptStore(plain, rulesOf(text), deps);
+    const [first, rangeEnd] = [utf8("/registry/"), utf8("/registry0")];
+    let count = 0;
+    for (let from: Uint8Array = first;;) {
+      const { kvs } = await store.range({ key: from, rangeEnd, limit: pageKeys });
+      for (const { key, value, modRevision } of kvs.filter(({ key }) => store.isStale(key))) {
+        // An object that has changed meanwhile was written with the new key.
+        const { succeeded } = await store.txn({
+          compare: [{ key, target: "mod", op: "=", value: modRevision }],
+          success: [{ kind: "put", key, value, ignoreLease: true }],
+          failure: [],
+        });
+        if (succeeded) count++;
+      }
+      const last = kvs.at(-1);
+      if (last === undefined) return count;
+      from = Uint8Array.of(...last.key, 0);
+    }
+  });
+}

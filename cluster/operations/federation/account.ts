@@ -1,0 +1,130 @@
+/**
+ * The ServiceAccount in a member as which the hub acts, so that the hub stores no user's own credentials. A token is replaced
+ * by replacing its ServiceAccount, because nothing else revokes a token that is bound to no Secret.
+ */
+import type { ClusterRole, ClusterRoleBinding, Namespace, Secret, ServiceAccount } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import {
+  clusterRoleBindings,
+  clusterRoles,
+  namespaces,
+  type ResourceInfo,
+  secrets,
+  serviceAccounts,
+} from "../../../api/resources.ts";
+import { isAlreadyExists, nullIfNotFound, type RestClient } from "../../../client/mod.ts";
+import { credentialsNamespace as namespace } from "../../../federation/mod.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { stretched } from "../../system/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
+
+const rbac = "rbac.authorization.k8s.io";
+/** How long the member's token controller may take before it is assumed to have none. */
+const tokenControllerMs = 3_000;
+/** The member's apiserver may grant less. */
+const requestedTokenSeconds = 10 * 365 * 24 * 3_600;
+
+export interface AccountToken {
+  /** The name of the ServiceAccount. */
+  readonly holder: string;
+  readonly token: string;
+  /** RFC 3339; absent: it is valid for as long as the account exists. */
+  readonly expiresAt?: string;
+}
+
+/** It has the hub's ID in it, so that a cluster can be a member of several federations and leave one. */
+export function accountName({ clusterId }: Pick<ClusterSpec, "clusterId">, member: string): string {
+  return `karmada-${member}-${clusterId.slice(0, 8)}`;
+}
+
+/**
+ * Creates what is missing of the account, its ClusterRole and their binding. The role owns the others.
+ * @param renews whether an existing ServiceAccount gets a successor. Both work until {@linkcode revokeOtherTokens}.
+ */
+export async function createAccount(
+  member: RestClient,
+  { name, renews }: { readonly name: string; readonly renews: boolean },
+  platform: Platform,
+): Promise<AccountToken> {
+  const role = await getOrCreate<ClusterRole>(member, clusterRoles, {
+    metadata: { name },
+    rules: [{ apiGroups: ["*"], resources: ["*"], verbs: ["*"] }, { nonResourceURLs: ["*"], verbs: ["get"] }],
+  });
+  const ownerReferences = [{ apiVersion: `${rbac}/v1`, kind: "ClusterRole", name, uid: role.metadata?.uid ?? "" }];
+  const binding = await getOrCreate<ClusterRoleBinding>(member, clusterRoleBindings, {
+    metadata: { name, ownerReferences },
+    roleRef: { apiGroup: rbac, kind: "ClusterRole", name },
+  });
+  const holders = holdersOf(binding);
+  const latest = holders.at(-1);
+  const holder = latest !== undefined && !renews ? latest : `${name}-${platform.random.int(2 ** 30).toString(36)}`;
+  // The binding lists the ServiceAccount before it exists, so that a command that is killed leaves none that the next cannot find.
+  if (holder !== latest) await bind(member, name, [...holders, holder]);
+  const metadata = { name: holder, namespace, ownerReferences };
+  await getOrCreate<Namespace>(member, namespaces, { metadata: { name: namespace } });
+  await getOrCreate<ServiceAccount>(member, serviceAccounts, { metadata });
+  await getOrCreate<Secret>(member, secrets, {
+    metadata: { ...metadata, annotations: { "kubernetes.io/service-account.name": holder } },
+    type: "kubernetes.io/service-account-token",
+  });
+  const encoded = await poll(
+    platform,
+    { timeoutMs: stretched(tokenControllerMs), intervalMs: 25 },
+    async () => (await member.get<Secret>(secrets, holder, namespace)).data?.["token"],
+  );
+  return { holder, ...encoded ? { token: atob(encoded) } : await requestToken(member, holder) };
+}
+
+/** Deletes the account's other ServiceAccounts. `member` must not act as one of them. */
+export async function revokeOtherTokens(member: RestClient, name: string, holder: string): Promise<void> {
+  const others = holdersOf(await member.get(clusterRoleBindings, name)).filter((each) => each !== holder);
+  for (const other of others) {
+    for (const info of [serviceAccounts, secrets]) await member.delete(info, other, namespace).catch(nullIfNotFound);
+  }
+  if (others.length > 0) await bind(member, name, [holder]);
+}
+
+function holdersOf({ subjects = [] }: ClusterRoleBinding): string[] {
+  return subjects.filter((each) => each.kind === "ServiceAccount" && each.namespace === namespace).map(({ name }) =>
+    name
+  );
+}
+
+async function bind(member: RestClient, name: string, holders: readonly string[]): Promise<void> {
+  const subjects = holders.map((holder) => ({ kind: "ServiceAccount", name: holder, namespace }));
+  await member.patch(clusterRoleBindings, { name }, "merge", { subjects });
+}
+
+async function requestToken(member: RestClient, name: string): Promise<Omit<AccountToken, "holder">> {
+  const { status } = await member.createSubresource<{ status: { token: string; expirationTimestamp: string } }>(
+    serviceAccounts,
+    { name, namespace, subresource: "token" },
+    {
+      apiVersion: "authentication.k8s.io/v1",
+      kind: "TokenRequest",
+      spec: { expirationSeconds: requestedTokenSeconds },
+    },
+  );
+  return { token: status.token, expiresAt: status.expirationTimestamp };
+}
+
+/** One request, so that the account can remove itself: it ends its rights, and the garbage collector deletes the rest. */
+export async function removeAccount(member: RestClient, name: string): Promise<void> {
+  await member.delete(clusterRoles, name, undefined, { propagationPolicy: "Background" }).catch(nullIfNotFound);
+}
+
+/**
+ * Creates the object. A leftover of an earlier account of that name gets the new owner, or the garbage collector would
+ * delete it.
+ */
+async function getOrCreate<T extends KubeObject>(client: RestClient, info: ResourceInfo, object: T): Promise<T> {
+  const { name = "", namespace, ownerReferences } = object.metadata ?? {};
+  try {
+    return await client.create(info, object);
+  } catch (error) {
+    if (!isAlreadyExists(error)) throw error;
+    const target = { name, ...namespace === undefined ? {} : { namespace } };
+    return await client.patch<T>(info, target, "merge", { metadata: { ownerReferences } });
+  }
+}

@@ -1,0 +1,112 @@
+/** Takes members out of a federation, and the hub's account out of them. */
+import { isDeleted } from "../../../api/meta.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { nullIfNotFound, type RestClient } from "../../../client/mod.ts";
+import { type Cluster, clusterIdOf, clusters, removeImports } from "../../../federation/mod.ts";
+import { poll, raceTimeout } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { notReadyError, stretched } from "../../system/mod.ts";
+import { stopCluster } from "../lifecycle/mod.ts";
+import { balancerUrl, type ClusterSpec } from "../../model/mod.ts";
+import { accountName, removeAccount } from "./account.ts";
+import { changeOwnMembers, lockFederation, ownMembersOf } from "./hub_state.ts";
+import { connect, isRefusal, listMembers, nameOf, readCredentials, requireMember, withHub } from "./members.ts";
+import { requireHub } from "../../directory/mod.ts";
+
+const pollMs = 50;
+/** A member that takes longer keeps the hub's account. */
+const accountRemovalMs = 5_000;
+/** Keeps a Cluster, and so its credentials, until the account is removed: a `leave` that was killed can be repeated. */
+const leavingFinalizer = "sauropod.dev/leave";
+
+/** Objects in the member stay, and so does a cluster that `up` made. @returns a sentence if the hub's account stays too */
+export async function leaveMember(
+  { name: hubName }: Pick<ClusterSpec, "name">,
+  name: string,
+  waitMs: number,
+  platform: Platform,
+): Promise<string | null> {
+  using _lock = await lockFederation(hubName, waitMs);
+  // The command that had the lock may have added members, or deleted the hub.
+  const hub = await requireHub(hubName);
+  return await withHub(hub, platform, async (client) => {
+    const members = await listMembers(client);
+    if (ownMembersOf(hub).includes(name)) {
+      await changeOwnMembers(hub.name, (own) => own.filter((each) => each !== name));
+      if (!members.some((each) => nameOf(each) === name)) return null;
+    }
+    const member = requireMember(members, name);
+    const removeItsAccount = await accountRemoval(hub, client, member, platform);
+    if (!isDeleted(member)) await holdCluster(client, name, true);
+    // The hub's controllers let go of a member as soon as its Cluster is being deleted.
+    await client.delete(clusters, name).catch(nullIfNotFound);
+    const problem = await removeItsAccount();
+    await holdCluster(client, name, false);
+    const isGone = async () => await client.get(clusters, name).catch(nullIfNotFound) === null;
+    if (!await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, isGone)) {
+      throw notReadyError(`The member "${name}" had not left after ${Math.round(waitMs / 1000)} s`, {
+        hint: `repeat the command; deno task cluster logs --name ${hub.name} shows what the hub waits for`,
+      });
+    }
+    return problem;
+  });
+}
+
+async function holdCluster(client: RestClient, name: string, holds: boolean): Promise<void> {
+  const cluster = await client.get<Cluster>(clusters, name).catch(nullIfNotFound);
+  const others = cluster?.metadata?.finalizers?.filter((each) => each !== leavingFinalizer) ?? [];
+  const metadata = { finalizers: holds ? [...others, leavingFinalizer] : others };
+  await client.patch(clusters, { name }, "merge", { metadata }).catch(nullIfNotFound);
+}
+
+/** Before a hub is deleted. @param deleted the clusters that go with it, of which one may have left and been joined again */
+export async function removeJoinedAccounts(
+  hub: ClusterSpec,
+  deleted: readonly ClusterSpec[],
+  onNote: (line: string) => void,
+  platform: Platform,
+): Promise<void> {
+  const removals = await withHub(hub, platform, async (client) => {
+    const joined = (await listMembers(client)).filter((each) =>
+      !ownMembersOf(hub).includes(nameOf(each)) && !deleted.map(balancerUrl).includes(each.spec.apiEndpoint)
+    );
+    return await Promise.all(joined.map(async (member) => {
+      return { name: nameOf(member), remove: await accountRemoval(hub, client, member, platform) };
+    }));
+  }).catch((error) => {
+    onNote(`${errorMessage(error)}, so any cluster that was joined keeps the ClusterRole ${accountName(hub, "NAME")}`);
+    return [];
+  });
+  if (removals.length === 0) return;
+  // A running hub would create the imported Services again.
+  await stopCluster(hub.name, 0, platform);
+  await Promise.all(
+    removals.map(async ({ name, remove }) =>
+      onNote(await remove() ?? `${name} was joined: it stays, with its objects`)
+    ),
+  );
+}
+
+/** Reads the credentials now, since they go with the Cluster. The result returns a sentence when it fails. */
+async function accountRemoval(
+  hub: ClusterSpec,
+  client: RestClient,
+  member: Cluster,
+  platform: Platform,
+): Promise<() => Promise<string | null>> {
+  const account = accountName(hub, nameOf(member));
+  const stays = `The hub's account could not be removed from ${nameOf(member)}; ` +
+    `there, run: kubectl delete clusterrole ${account}`;
+  const credentials = await readCredentials(client, member).catch(() => null);
+  const hubId = await clusterIdOf(client) ?? "";
+  return async () => {
+    if (credentials === null) return stays;
+    using connection = connect(credentials, platform);
+    // Imported Services would lead nowhere now. One that cannot be deleted must not keep the account alive.
+    const removal = removeImports(connection.client, hubId).catch(() => {})
+      .then(() => removeAccount(connection.client, account))
+      // A `leave` that was killed may have removed the account already.
+      .then(() => null, (error) => isDeleted(member) && isRefusal(error) ? null : stays);
+    return await raceTimeout(platform.timers, stretched(accountRemovalMs), removal, () => stays);
+  };
+}

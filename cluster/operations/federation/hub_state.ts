@@ -1,0 +1,25 @@
+/** This module stores this machine's state of a federation, which is not in the hub's API. */
+import { changeSpec, dataDirectory, ensureHome } from "../../directory/mod.ts";
+import { lockFile } from "../../system/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
+
+/** Held by `up`, `down`, `join` and `leave`. The file is outside the hub's directory, which comes and goes under it. */
+export async function lockFederation(hub: string, waitMs: number): Promise<Disposable> {
+  const holder = `another command that changes federation "${hub}"`;
+  return await lockFile(`${await ensureHome()}/.federation-${hub}.lock`, holder, waitMs);
+}
+
+/** The members that `federation up` keeps running and registered. */
+export function ownMembersOf({ federation }: ClusterSpec): readonly string[] {
+  return federation?.role === "hub" ? federation.members : [];
+}
+
+export async function changeOwnMembers(
+  hub: string,
+  change: (members: readonly string[]) => readonly string[],
+): Promise<void> {
+  await changeSpec(
+    dataDirectory(hub),
+    (spec) => ({ ...spec, federation: { role: "hub", members: change(ownMembersOf(spec)) } }),
+  );
+}

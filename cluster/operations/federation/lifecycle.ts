@@ -1,0 +1,237 @@
+/** Creates, starts and removes a hub and the members on this machine. Every step can be repeated after an interruption. */
+import { mapLimit } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { hasAbsoluteSocketPath } from "../../host/supervisor/mod.ts";
+import { type ClusterSpec, hubControllers, type NodeSettings } from "../../model/mod.ts";
+import { CliError, DeadlineError, failedError, usageError } from "../../system/mod.ts";
+import {
+  belongsTo,
+  checkName,
+  clusterDirectories,
+  clusterNameOf,
+  dataDirectory,
+  directoryState,
+  isClusterName,
+  lastSpecOf,
+  layout,
+  lockLifecycle,
+  maxOwnMembers,
+  memberNames,
+  ownProgram,
+  readSpec,
+  zoneOf,
+} from "../../directory/mod.ts";
+import {
+  type BringUpOptions,
+  createCluster,
+  removeCluster,
+  removeLocked,
+  resumeCluster,
+  type UpRequest,
+} from "../lifecycle/mod.ts";
+import { fetchDependencies } from "../control/mod.ts";
+import { requireMergeable } from "../../host/kubeconfig/mod.ts";
+import { removeJoinedAccounts } from "./departure.ts";
+import { changeOwnMembers, lockFederation, ownMembersOf } from "./hub_state.ts";
+import { registerOwnMember, requireFreeNames, waitForMembers } from "./membership.ts";
+
+const defaultMembers = 3;
+/** More would only slow each other down, towards their deadlines. */
+const startsAtOnce = 4;
+
+export interface FederationRequest {
+  /** The name of the hub's cluster. */
+  readonly name: string;
+  /** Default: those that the federation has, or three for a new one. */
+  readonly members?: number | undefined;
+  /** Three control planes each, and a process for every component. */
+  readonly ha: boolean;
+  /** For members that do not exist yet. */
+  readonly member: Pick<UpRequest, "workers" | "hollowNodes" | "runtime" | "moreAddOns" | "addOns">;
+  readonly timers: UpRequest["timers"];
+  /** The port of the hub's API. */
+  readonly port?: number | undefined;
+}
+
+export interface FederationUpOptions {
+  readonly waitMs: number;
+  readonly onReady: (cluster: ClusterSpec) => void;
+  readonly onNote: (cluster: string, line: string) => void;
+}
+
+/** Resolves when the hub sees its own members Ready. What has started stays when another cluster fails. @returns the hub */
+export async function federationUp(
+  request: FederationRequest,
+  options: FederationUpOptions,
+  platform: Platform,
+): Promise<ClusterSpec> {
+  const name = checkName(request.name);
+  const longest = clusterNameOf(name, `member${maxOwnMembers}`);
+  if (!isClusterName(longest)) throw usageError(`The name "${name}" is too long for members such as ${longest}`);
+  using _lock = await lockFederation(name, options.waitMs);
+  const existing = await ownCluster(name, name);
+  const asked = memberNames(request.members ?? (existing === null ? defaultMembers : 0));
+  const known = existing === null ? [] : ownMembersOf(existing);
+  const members = [...new Set([...known, ...asked])];
+  for (const member of members) await ownCluster(name, clusterNameOf(name, member));
+  if (existing === null) await requireMergeable(name, null);
+  // Once, before each cluster would.
+  await fetchDependencies(ownProgram);
+
+  const startHub = () => start(hubRequest(request, members), [], options, platform);
+  const added = members.filter((member) => !known.includes(member));
+  if (existing !== null && added.length > 0) {
+    await requireFreeNames(await startHub(), added, platform);
+    await changeOwnMembers(name, () => members);
+  }
+  const requests = members.map((member) => memberRequest(request, member));
+  const starts = [
+    ...existing !== null && added.length > 0 ? [] : [{ name, run: startHub }],
+    ...requests.map(({ member, cluster }) => ({
+      name: cluster.name,
+      run: () => start(cluster, nodesIn(zoneOf(member), cluster), options, platform),
+    })),
+  ];
+  const failures = await forEachCluster(starts);
+  if (failures.has(name)) throw failures.get(name);
+  const hub = await readSpec(name) ?? existing;
+  if (hub === null) throw failedError(`The hub "${name}" was removed while it started`);
+  const started = requests.filter(({ cluster }) => !failures.has(cluster.name)).map(({ member }) => member);
+  await Promise.all(started.map((member) => registerOwnMember(hub, member, options.waitMs, platform)));
+  for (const failure of failures.values()) throw failure;
+  await waitForMembers(hub, started, options.waitMs, platform);
+  return hub;
+}
+
+/** Null: the name is free. @throws CliError when a cluster has it that is not this federation's */
+async function ownCluster(hub: string, name: string): Promise<ClusterSpec | null> {
+  const state = await directoryState(name);
+  if (state === "absent" || state === "discardable") return null;
+  const spec = await readSpec(name);
+  if (spec !== null && belongsTo(hub, spec)) return spec;
+  throw failedError(`${dataDirectory(name)} exists and is not part of federation "${hub}": nothing was changed`, {
+    hint: "choose another --name: the members of a federation NAME are NAME-member1 and so on",
+  });
+}
+
+function sharedRequest({ ha, timers }: FederationRequest): Pick<UpRequest, "controlPlanes" | "allInOne" | "timers"> {
+  return { controlPlanes: ha ? 3 : 1, allInOne: !ha, timers };
+}
+
+function hubRequest(request: FederationRequest, members: readonly string[]): UpRequest {
+  return {
+    ...sharedRequest(request),
+    name: request.name,
+    port: request.port,
+    workers: 0,
+    hollowNodes: 0,
+    // A runtime without containers keeps the hub on the host's network, where it reaches the members.
+    runtime: "hollow",
+    addOns: [],
+    controllers: hubControllers,
+    federation: { role: "hub", members },
+  };
+}
+
+function memberRequest(request: FederationRequest, member: string): { member: string; cluster: UpRequest } {
+  const name = clusterNameOf(request.name, member);
+  const federation = { role: "member", hub: request.name, name: member } as const;
+  return { member, cluster: { ...sharedRequest(request), ...request.member, name, port: undefined, federation } };
+}
+
+function nodesIn(zone: string, { workers, hollowNodes }: UpRequest): NodeSettings[] {
+  const labels = { "topology.kubernetes.io/zone": zone };
+  return Array.from({ length: workers + hollowNodes }, (_, i) => ({ isHollow: i >= workers, labels, taints: [] }));
+}
+
+async function start(
+  request: UpRequest,
+  nodes: readonly NodeSettings[],
+  { waitMs, onReady, onNote }: FederationUpOptions,
+  platform: Platform,
+): Promise<ClusterSpec> {
+  const { name, federation } = request;
+  const options: BringUpOptions = {
+    waitMs,
+    onProgress(event) {
+      if (event.kind !== "ready") onNote(name, event.kind === "log" ? event.line : `${event.name} ${event.detail}`);
+    },
+  };
+  const creation = { retain: false, bootstrap: { nodes, objects: [] }, mergeKubeconfig: federation?.role === "hub" };
+  try {
+    const exists = await ownCluster(federation?.role === "member" ? federation.hub : name, name) !== null;
+    const spec = exists
+      ? await resumeCluster(name, options, platform)
+      : await createCluster(request, { ...options, ...creation }, platform);
+    onReady(spec);
+    return spec;
+  } catch (cause) {
+    if (!(cause instanceof CliError)) throw cause;
+    throw new CliError(cause.code, `${name}: ${cause.message}`, { hint: cause.hint, cause });
+  }
+}
+
+/** Runs every task to its end. @returns the errors, by cluster */
+async function forEachCluster(
+  tasks: readonly { readonly name: string; run(): Promise<unknown> }[],
+): Promise<Map<string, unknown>> {
+  const isConcurrent = tasks.every(({ name }) => hasAbsoluteSocketPath(name, layout.control));
+  const failures = new Map<string, unknown>();
+  await mapLimit(
+    tasks,
+    isConcurrent ? startsAtOnce : 1,
+    ({ name, run }) => run().catch((error) => failures.set(name, error)),
+  );
+  return failures;
+}
+
+export interface FederationDownOptions {
+  readonly waitMs: number;
+  readonly onRemoved: (name: string) => void;
+  readonly onNote: (line: string) => void;
+}
+
+/** Deletes the clusters that `federation up` made, and no other. Idempotent. @returns whether there was one */
+export async function federationDown(
+  name: string,
+  { waitMs, onRemoved, onNote }: FederationDownOptions,
+  platform: Platform,
+): Promise<boolean> {
+  checkName(name);
+  if ((await removable(name)).length === 0) return false;
+  using _lock = await lockFederation(name, waitMs);
+  const clusters = await removable(name);
+  const hub = clusters.find((each) => each.name === name)?.spec;
+  if (hub) await removeJoinedAccounts(hub, clusters.flatMap(({ spec }) => spec ?? []), onNote, platform);
+  const failures = await forEachCluster(clusters.map(({ name, spec }) => ({
+    name,
+    async run() {
+      const problems = await (spec === null ? removeIfAbandoned : removeCluster)(name, platform);
+      if (problems === null) return;
+      problems.forEach((problem) => onNote(problem));
+      onRemoved(name);
+    },
+  })));
+  for (const failure of failures.values()) throw failure;
+  return true;
+}
+
+/** A spec is null for a directory that an `up` left before it wrote one. */
+async function removable(hub: string): Promise<{ name: string; spec: ClusterSpec | null }[]> {
+  const names = [hub, ...memberNames(maxOwnMembers).map((member) => clusterNameOf(hub, member))];
+  const found = [];
+  for (const name of (await clusterDirectories()).filter((each) => names.includes(each))) {
+    const spec = await lastSpecOf(name);
+    if (spec === null ? await directoryState(name) === "discardable" : belongsTo(hub, spec)) found.push({ name, spec });
+  }
+  return found;
+}
+
+/** Null: the directory is in use, by an `up` of somebody's own cluster. */
+async function removeIfAbandoned(name: string, platform: Platform): Promise<readonly string[] | null> {
+  using lock = await lockLifecycle(name, 0).catch((error) => {
+    if (error instanceof DeadlineError) return null;
+    throw error;
+  });
+  return lock !== null && await directoryState(name) === "discardable" ? await removeLocked(name, platform) : null;
+}

@@ -1,0 +1,93 @@
+/** The members as the hub knows them, and how the command line reaches them. */
+import type { Secret } from "../../../api/gen/types.ts";
+import { secrets } from "../../../api/resources.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import {
+  ApiError,
+  createRestClient,
+  createTransport,
+  nullIfNotFound,
+  type RestClient,
+  type Transport,
+  TransportError,
+  type TransportOptions,
+} from "../../../client/mod.ts";
+import { type Cluster, clusters, credentialsOf, type MemberCredentials } from "../../../federation/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { adminClient } from "../../host/access/mod.ts";
+import { failedError, notReadyError, stretched } from "../../system/mod.ts";
+import { askStatus } from "../control/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
+import { federationCommand } from "../../directory/mod.ts";
+
+const responseMs = 10_000;
+const naturally = new Intl.Collator("en", { numeric: true }).compare;
+
+export interface Connection extends Disposable {
+  readonly transport: Transport;
+  readonly client: RestClient;
+}
+
+export function connect(options: TransportOptions, platform: Platform): Connection {
+  const transport = createTransport({ requestTimeoutMs: stretched(responseMs), ...options }, platform);
+  const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-cluster" });
+  return { transport, client, [Symbol.dispose]: transport.close };
+}
+
+/** Runs `use` as the hub's administrator. @throws CliError when the hub does not run, or fails a request */
+export async function withHub<T>(
+  hub: ClusterSpec,
+  platform: Platform,
+  use: (client: RestClient) => Promise<T>,
+): Promise<T> {
+  if (await askStatus(hub.name, platform) === null) {
+    throw notReadyError(`The hub "${hub.name}" does not run`, {
+      hint: `${federationCommand(hub.name, "up")} starts it`,
+    });
+  }
+  return await use(adminClient(hub, platform)).catch(failureOf(`The hub "${hub.name}"`));
+}
+
+/** Turns a failed request into one sentence. Other errors pass. @param subject begins the sentence */
+export function failureOf(subject: string): (cause: unknown) => never {
+  return (cause) => {
+    if (cause instanceof ApiError) throw failedError(`${subject} refused: ${cause.message}`, { cause });
+    if (!(cause instanceof TransportError)) throw cause;
+    throw notReadyError(`${subject} does not answer: ${errorMessage(cause)}`, { cause });
+  };
+}
+
+/** Whether a server has refused the credentials, or their rights. */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof ApiError && (error.code === 401 || error.code === 403);
+}
+
+export function nameOf({ metadata }: Cluster): string {
+  return metadata?.name ?? "";
+}
+
+export function readyCondition({ status }: Cluster): { status: string; message?: string } | undefined {
+  return status?.conditions?.find(({ type }) => type === "Ready");
+}
+
+/** Sorted by name. A hub that has only just started does not serve the kind yet, and has none. */
+export async function listMembers(hub: RestClient): Promise<Cluster[]> {
+  const list = await hub.list<Cluster>(clusters).catch(nullIfNotFound);
+  return list?.items.sort((a, b) => naturally(nameOf(a), nameOf(b))) ?? [];
+}
+
+/** @throws CliError */
+export function requireMember(members: readonly Cluster[], name: string): Cluster {
+  const found = members.find((each) => nameOf(each) === name);
+  if (found !== undefined) return found;
+  const hint = members.length === 0 ? "it has no members" : `its members are ${members.map(nameOf).join(", ")}`;
+  throw notReadyError(`The federation has no member "${name}"`, { hint });
+}
+
+/** @throws CliError when the member's Secret is missing */
+export async function readCredentials(hub: RestClient, member: Cluster): Promise<MemberCredentials> {
+  const { name, namespace } = member.spec.secretRef;
+  const secret = await hub.get<Secret>(secrets, name, namespace).catch(nullIfNotFound);
+  if (secret === null) throw failedError(`The hub has no Secret ${namespace}/${name} with the member's credentials`);
+  return credentialsOf(member, secret);
+}

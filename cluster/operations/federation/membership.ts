@@ -1,0 +1,234 @@
+/** Registers members in the hub. */
+import type { Secret } from "../../../api/gen/types.ts";
+import { namespaces, secrets } from "../../../api/resources.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { nullIfNotFound, type RestClient, type TransportOptions } from "../../../client/mod.ts";
+import { type Cluster, clusterIdOf, clusters, credentialsNamespace, memberObjects } from "../../../federation/mod.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { adminTls } from "../../host/access/mod.ts";
+import { failedError, notReadyError, stretched } from "../../system/mod.ts";
+import { balancerUrl, type ClusterSpec } from "../../model/mod.ts";
+import {
+  clusterNameOf,
+  federationCommand,
+  memberSpecOf,
+  requireHub,
+  requireSpec,
+  zoneOf,
+} from "../../directory/mod.ts";
+import { accountName, createAccount, removeAccount, revokeOtherTokens } from "./account.ts";
+import { lockFederation, ownMembersOf } from "./hub_state.ts";
+import {
+  connect,
+  failureOf,
+  isRefusal,
+  listMembers,
+  nameOf,
+  readyCondition,
+  requireMember,
+  withHub,
+} from "./members.ts";
+
+const pollMs = 50;
+const newTokenMs = 5_000;
+
+export interface MemberRequest {
+  readonly name: string;
+  /** The credentials of somebody who may create the account. They are used once, and not stored. */
+  readonly access: TransportOptions;
+  readonly zones?: readonly string[] | undefined;
+  readonly region?: string | undefined;
+  readonly provider?: string | undefined;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+}
+
+/** Joining a member again under its name renews its address and replaces its token. @returns when its token expires, if it does */
+export async function joinMember(
+  { name: hubName }: Pick<ClusterSpec, "name">,
+  request: MemberRequest,
+  waitMs: number,
+  platform: Platform,
+): Promise<string | undefined> {
+  using _lock = await lockFederation(hubName, waitMs);
+  const hub = await requireHub(hubName);
+  const expiresAt = await register(hub, request, { isOwn: false, waitMs }, platform);
+  await waitForMembers(hub, [request.name], waitMs, platform);
+  return expiresAt;
+}
+
+/** Also follows a member that has a new port, or was deleted and created again. The caller holds the federation's lock. */
+export async function registerOwnMember(
+  hub: ClusterSpec,
+  name: string,
+  waitMs: number,
+  platform: Platform,
+): Promise<void> {
+  const spec = await requireSpec(clusterNameOf(hub.name, name));
+  const access = { endpoints: [balancerUrl(spec)], tls: adminTls(spec) };
+  await register(hub, { name, access, zones: [zoneOf(name)] }, { isOwn: true, waitMs }, platform);
+}
+
+function register(
+  hub: ClusterSpec,
+  request: MemberRequest,
+  { isOwn, waitMs }: { readonly isOwn: boolean; readonly waitMs: number },
+  platform: Platform,
+): Promise<string | undefined> {
+  const { name, access } = request;
+  const [apiEndpoint = ""] = access.endpoints;
+  const memberFailure = failureOf(`The cluster at ${apiEndpoint}`);
+  return withHub(hub, platform, async (client) => {
+    using member = connect(access, platform);
+    const id = await serverIdOf(member.client).catch(memberFailure);
+    if (!id) throw failedError(`The server at ${apiEndpoint} is not a Kubernetes API`);
+    if (id === await clusterIdOf(client)) throw failedError(`The cluster at ${apiEndpoint} is the hub itself`);
+    await waitForKinds(hub, client, waitMs, platform);
+    const members = await listMembers(client);
+    const existing = members.find((each) => nameOf(each) === name);
+    const twin = members.find((each) => each.spec.id === id && each !== existing);
+    if (twin !== undefined) throw failedError(`The cluster at ${apiEndpoint} is the member "${nameOf(twin)}" already`);
+    if (existing?.metadata?.deletionTimestamp) {
+      throw notReadyError(`The member "${name}" is leaving`, {
+        hint: `first: ${federationCommand(hub.name, `leave ${name}`)}`,
+      });
+    }
+    const isTaken = existing === undefined ? ownMembersOf(hub).includes(name) : existing.spec.id !== id;
+    if (isTaken && !isOwn) {
+      throw failedError(`Another cluster is the member "${name}"`, {
+        hint: `choose another name, or first: ${federationCommand(hub.name, `leave ${name}`)}`,
+      });
+    }
+    const account = accountName(hub, name);
+    async function enrol() {
+      const { holder, token, expiresAt } = await createAccount(
+        member.client,
+        { name: account, renews: !isOwn },
+        platform,
+      )
+        .catch(memberFailure);
+      // An administrator's changes to a member that `up` made are kept.
+      const { zones, region, provider, labels }: Partial<MemberRequest> = isOwn && existing ? {} : request;
+      const place = omitUndefined({ zones: zones && [...zones], region, provider, labels });
+      const { skipVerify, proxyUrl } = access.overrides ?? {};
+      const tls = omitUndefined({ ca: access.tls?.ca });
+      const credentials = { endpoints: [apiEndpoint], tls, token, overrides: omitUndefined({ skipVerify, proxyUrl }) };
+      await store(
+        client,
+        memberObjects({ name, credentials, ...omitUndefined({ id }), ...place }),
+        existing !== undefined,
+      );
+      return { holder, credentials, expiresAt };
+    }
+    const { holder, credentials, expiresAt } = await enrol().catch(async (error) => {
+      if (existing === undefined) await removeAccount(member.client, account).catch(() => {});
+      throw error;
+    });
+    await revoke(credentials, { account, holder }, platform).catch(memberFailure);
+    return expiresAt;
+  });
+}
+
+/** Acts as the new holder, since the kubeconfig of the command may have the token that is revoked. */
+async function revoke(
+  credentials: TransportOptions,
+  { account, holder }: { readonly account: string; readonly holder: string },
+  platform: Platform,
+): Promise<void> {
+  using member = connect(credentials, platform);
+  const attempt = () => revokeOtherTokens(member.client, account, holder);
+  // An apiserver may not know the new ServiceAccount or its binding yet.
+  const isRevoked = () => attempt().then(() => true, (error) => isRefusal(error) ? false : Promise.reject(error));
+  if (!await poll(platform, { timeoutMs: stretched(newTokenMs), intervalMs: pollMs }, isRevoked)) await attempt();
+}
+
+async function serverIdOf(client: RestClient): Promise<string | undefined> {
+  try {
+    return await clusterIdOf(client);
+  } catch (error) {
+    // The response was not JSON.
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
+
+async function waitForKinds(
+  hub: ClusterSpec,
+  client: RestClient,
+  timeoutMs: number,
+  platform: Platform,
+): Promise<void> {
+  const isServed = async () =>
+    await client.list(clusters, { limit: 1 }).catch(nullIfNotFound) &&
+    await client.get(namespaces, credentialsNamespace).catch(nullIfNotFound);
+  if (await poll(platform, { timeoutMs, intervalMs: pollMs }, isServed) !== undefined) return;
+  throw notReadyError(`The hub did not serve Clusters after ${Math.round(timeoutMs / 1000)} s`, {
+    hint: `see deno task cluster logs --name ${hub.name}`,
+  });
+}
+
+/** The Secret comes first, so that the controller never sees a member without credentials; then the Cluster owns it. */
+async function store(
+  hub: RestClient,
+  { cluster, secret }: { readonly cluster: Cluster; readonly secret: Secret },
+  exists: boolean,
+): Promise<void> {
+  const name = nameOf(cluster);
+  const target = { name: secret.metadata?.name ?? "", namespace: secret.metadata?.namespace ?? "" };
+  const isReplaced = await hub.update(secrets, secret).catch(nullIfNotFound) !== null;
+  if (!isReplaced) await hub.create(secrets, secret);
+  // Null removes what only the former kubeconfig had.
+  const spec = { insecureSkipTLSVerification: null, proxyURL: null, ...cluster.spec };
+  const stored = exists
+    ? await hub.patch<Cluster>(clusters, { name }, "merge", { ...cluster, spec })
+    : await hub.create(clusters, cluster).catch(async (error) => {
+      await hub.delete(secrets, target.name, target.namespace).catch(() => {});
+      throw error;
+    });
+  const owner = { apiVersion: cluster.apiVersion, kind: cluster.kind, name, uid: stored.metadata?.uid };
+  await hub.patch(secrets, target, "merge", { metadata: { ownerReferences: [owner] } });
+}
+
+/** @throws CliError when a cluster that was joined has one of the names */
+export function requireFreeNames(hub: ClusterSpec, names: readonly string[], platform: Platform): Promise<void> {
+  return withHub(hub, platform, async (client) => {
+    for (const member of (await listMembers(client)).filter((each) => names.includes(nameOf(each)))) {
+      const own = await memberSpecOf(hub.name, nameOf(member));
+      if (own !== null && balancerUrl(own) === member.spec.apiEndpoint) continue;
+      throw failedError(`A cluster that was joined is called "${nameOf(member)}": no member was added`, {
+        hint: `${federationCommand(hub.name, `leave ${nameOf(member)}`)}, and join it under another name`,
+      });
+    }
+  });
+}
+
+/** @throws CliError with the hub's reason for the first member that is not Ready in time */
+export function waitForMembers(
+  hub: ClusterSpec,
+  names: readonly string[],
+  timeoutMs: number,
+  platform: Platform,
+): Promise<void> {
+  return withHub(hub, platform, async (client) => {
+    let late: Cluster | undefined;
+    await poll(platform, { timeoutMs, intervalMs: pollMs }, async () => {
+      const members = await listMembers(client);
+      late = names.map((name) => requireMember(members, name)).find((each) => whyNotReady(each) !== null);
+      return late === undefined;
+    });
+    if (late === undefined) return;
+    const reason = whyNotReady(late);
+    throw notReadyError(
+      `The member "${nameOf(late)}" was not Ready after ${Math.round(timeoutMs / 1000)} s: ${reason}`,
+      {
+        hint: `it stays registered; ${federationCommand(hub.name, "status")} shows it`,
+      },
+    );
+  });
+}
+
+function whyNotReady(member: Cluster): string | null {
+  const condition = readyCondition(member);
+  if (condition?.status !== "True") return condition?.message ?? "the hub has not probed it";
+  return member.status?.nodeSummary === undefined ? "the hub has not listed its nodes" : null;
+}

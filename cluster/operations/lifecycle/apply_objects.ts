@@ -1,0 +1,80 @@
+import type { KubeObject } from "../../../api/meta.ts";
+import { utf8 } from "../../../base/bytes.ts";
+import type { Transport } from "../../../client/types.ts";
+import type { Timers } from "../../../platform/mod.ts";
+import { failedError } from "../../system/mod.ts";
+import type { ManifestObject } from "../../model/mod.ts";
+
+/**
+ * This is how long to retry an object that depends on one that was just created, such as a CRD's kind or a namespace's
+ * ServiceAccount.
+ */
+const patienceMs = 10_000;
+const pauseMs = 100;
+const userAgent = "sauropod-cluster";
+
+/** Applies objects in their order, as `kubectl apply --server-side` does. @throws CliError for one that is refused */
+export async function applyObjects(
+  objects: readonly ManifestObject[],
+  transport: Transport,
+  { timers }: { readonly timers: Timers },
+): Promise<void> {
+  for (const { object, file } of objects) {
+    let answer = await applyObject(object, transport);
+    for (let waitedMs = 0; answer !== null && answer.isEarly && waitedMs < patienceMs; waitedMs += pauseMs) {
+      await timers.sleep(pauseMs);
+      answer = await applyObject(object, transport);
+    }
+    if (answer === null) continue;
+    const name = `${object.kind} ${object.metadata?.name ?? ""}`.trim();
+    throw failedError(`Cannot apply ${name} of ${file}: ${answer.message}`, {
+      hint: `the cluster is running; fix the file, then run: kubectl apply -f ${file}`,
+    });
+  }
+}
+
+export interface Refusal {
+  readonly message: string;
+  /** The same may succeed in a moment. */
+  readonly isEarly: boolean;
+}
+
+export function applyObject(object: KubeObject, transport: Transport): Promise<Refusal | null> {
+  return send("PATCH", object, transport);
+}
+
+/** An object that is not there counts as deleted. */
+export function deleteObject(object: KubeObject, transport: Transport): Promise<Refusal | null> {
+  return send("DELETE", object, transport);
+}
+
+async function send(method: "PATCH" | "DELETE", object: KubeObject, transport: Transport): Promise<Refusal | null> {
+  const { apiVersion = "", kind = "", metadata = {} } = object;
+  const base = apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
+  const headers = { accept: "application/json", "user-agent": userAgent };
+  const list = await transport(base, { method: "GET", headers });
+  // A group that is not served yet has no more to say than 404.
+  const { resources = [] }: { resources?: readonly ServedResource[] } = await list.json().catch(() => ({}));
+  const served = resources.find((each) => each.kind === kind && !each.name.includes("/"));
+  if (served === undefined) return { message: `there is no kind ${kind} in ${apiVersion}`, isEarly: true };
+  const { name = "", namespace = "default" } = metadata;
+  const folder = served.namespaced ? `/namespaces/${encodeURIComponent(namespace)}` : "";
+  const path = `${base}${folder}/${served.name}/${encodeURIComponent(name)}`;
+  const response = method === "DELETE"
+    ? await transport(`${path}?propagationPolicy=Background`, { method, headers })
+    : await transport(`${path}?fieldManager=cluster-up&force=true`, {
+      method,
+      headers: { ...headers, "content-type": "application/apply-patch+yaml" },
+      body: utf8(JSON.stringify(object)),
+    });
+  const { message = `status ${response.status}` }: { message?: string } = await response.json().catch(() => ({}));
+  if (response.ok || method === "DELETE" && response.status === 404) return null;
+  return { message, isEarly: response.status === 404 || /service ?account/i.test(message) };
+}
+
+/** An entry of an APIResourceList. */
+interface ServedResource {
+  readonly name: string;
+  readonly kind: string;
+  readonly namespaced: boolean;
+}

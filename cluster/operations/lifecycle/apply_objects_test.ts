@@ -1,0 +1,37 @@
+import { deepStrictEqual as equal, rejects } from "node:assert/strict";
+import type { Transport } from "../../../client/types.ts";
+import { applyObjects } from "./apply_objects.ts";
+
+const inFile = (object: { apiVersion: string; kind: string; metadata: { name: string; namespace?: string } }) => ({
+  object,
+  file: "a.yaml",
+});
+
+Deno.test("applyObjects() waits for a kind that is only just defined, and names what is refused", async () => {
+  let [asked, slept] = [0, 0];
+  const applied: string[] = [];
+  const transport: Transport = async (path, { method }) => {
+    if (method === "PATCH") {
+      applied.push(path);
+      if (path.includes("/bad")) return Response.json({ message: "spec: Required value" }, { status: 422 });
+      return Response.json({});
+    }
+    if (path === "/api/v1") return Response.json({ resources: [{ name: "pods", kind: "Pod", namespaced: true }] });
+    return ++asked < 3
+      ? new Response("404 page not found", { status: 404 })
+      : Response.json({ resources: [{ name: "wheels", kind: "Wheel", namespaced: false }] });
+  };
+  const timers = { schedule: () => ({ cancel() {} }), sleep: async () => void slept++ };
+  const wheel = inFile({ apiVersion: "example.com/v1", kind: "Wheel", metadata: { name: "left" } });
+  const pod = inFile({ apiVersion: "v1", kind: "Pod", metadata: { name: "p", namespace: "shop" } });
+  await applyObjects([wheel, pod], transport, { timers });
+  equal(applied.map((path) => path.split("?")[0]), [
+    "/apis/example.com/v1/wheels/left",
+    "/api/v1/namespaces/shop/pods/p",
+  ]);
+  equal(slept, 2);
+  const bad = inFile({ apiVersion: "v1", kind: "Pod", metadata: { name: "bad" } });
+  await rejects(applyObjects([bad], transport, { timers }), /Cannot apply Pod bad of a\.yaml: spec: Required value/);
+  const unknown = inFile({ apiVersion: "v1", kind: "Pot", metadata: { name: "x" } });
+  await rejects(applyObjects([unknown], transport, { timers }), /there is no kind Pot in v1/);
+});

@@ -1,0 +1,70 @@
+import { nodes as nodeResource } from "../../../api/resources.ts";
+import type { Node } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { YamlSyntaxError } from "../../../api/codec/yaml.ts";
+import { TextFileError, textOfFile } from "../../../base/text_file.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { adminClient, adminTransport } from "../../host/access/mod.ts";
+import { entriesOf, mayExist, readUserBytes, usageError } from "../../system/mod.ts";
+import { objectsOfText } from "./manifest_text.ts";
+import {
+  type ClusterSpec,
+  type ManifestObject,
+  type ManifestSource,
+  type NodeSettings,
+  settingsByName,
+} from "../../model/mod.ts";
+import { applyObjects } from "./apply_objects.ts";
+
+/** Reads all that is to be applied, so that what is wrong with it is told before anything is made. @throws CliError */
+export async function readManifests(sources: readonly ManifestSource[]): Promise<ManifestObject[]> {
+  const objects: ManifestObject[] = [];
+  for (const source of sources) {
+    if ("text" in source) objects.push(...objectsIn(source.name, () => source.text));
+    else {
+      for (const file of await filesAt(source.path)) {
+        const bytes = await readUserBytes(file);
+        objects.push(...objectsIn(file, () => textOfFile(bytes)));
+      }
+    }
+  }
+  return objects;
+}
+
+function objectsIn(file: string, read: () => string): ManifestObject[] {
+  try {
+    return objectsOfText(read()).map((object) => ({ object, file }));
+  } catch (cause) {
+    const isTheirs = cause instanceof TextFileError || cause instanceof YamlSyntaxError || cause instanceof TypeError;
+    if (!isTheirs) throw cause;
+    throw usageError(`Cannot use ${file}, ${cause.message}`, { cause });
+  }
+}
+
+/** The file, or a directory's, as kubectl chooses them. */
+async function filesAt(path: string): Promise<string[]> {
+  if (!await mayExist(path)) throw usageError(`There is no file ${path}`);
+  const names = await entriesOf(path);
+  return names?.filter((name) => /\.(ya?ml|json)$/.test(name)).sort().map((name) => `${path}/${name}`) ?? [path];
+}
+
+/** Labels and taints the existing nodes, then applies the manifests. */
+export async function applyBootstrap(
+  spec: ClusterSpec,
+  { nodes, objects }: { readonly nodes: readonly NodeSettings[]; readonly objects: readonly ManifestObject[] },
+  platform: Platform,
+): Promise<void> {
+  const settings = settingsByName(nodes, spec);
+  if (settings.size > 0) {
+    const client = adminClient(spec, platform);
+    await Promise.all(
+      [...settings].map(([name, { labels, taints }]) =>
+        client.patch<Node & KubeObject>(nodeResource, { name }, "strategic", {
+          metadata: { labels },
+          ...(taints.length === 0 ? {} : { spec: { taints } }),
+        })
+      ),
+    );
+  }
+  if (objects.length > 0) await applyObjects(objects, adminTransport(spec, platform), platform);
+}

@@ -1,0 +1,339 @@
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { applyAddOns } from "../../host/addons/mod.ts";
+import { adminClient } from "../../host/access/mod.ts";
+import { discardRestore, finishExchange } from "./exchange.ts";
+import { applyBootstrap } from "./bootstrap.ts";
+import { CliError, failedError, notReadyError, stretchDeadlines } from "../../system/mod.ts";
+import {
+  applySpec,
+  askStatus,
+  claimDirectory,
+  currentDirectoryOf,
+  displacementOf,
+  fetchDependencies,
+  hostWarnings,
+  launchPortForwarder,
+  launchSupervisor,
+  liveControl,
+  removeData,
+  removeRoutes,
+  requireContainers,
+  requireInPlace,
+  restoreFromMark,
+  runningClustersOf,
+  stopProcesses,
+  withNodeLeasesRenewed,
+} from "../control/mod.ts";
+import {
+  type Bootstrap,
+  checkName,
+  type Claims,
+  dataDirectory,
+  directoryState,
+  ensureHome,
+  foreignDirectory,
+  keepProgram,
+  layout,
+  type LifecycleLock,
+  lockLifecycle,
+  readCreation,
+  readSpec,
+  requireSpec,
+  requireUnusedName,
+  writeCreation,
+} from "../../directory/mod.ts";
+import { publishWellKnownObjects } from "./well_known_objects.ts";
+import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../../host/kubeconfig/mod.ts";
+import {
+  balancerUrl,
+  type ClusterSpec,
+  components,
+  isRootless,
+  isWorkerOnly,
+  otherMachines,
+  processesOf,
+} from "../../model/mod.ts";
+import { lostMappings, reserveSlice, withFreePort } from "../../host/network/mod.ts";
+import { provision, type UpRequest } from "./provision.ts";
+import { renewCertificates } from "../../host/pki/mod.ts";
+import type { JoinRequest } from "../machines/mod.ts";
+import { type BringUpOptions, waitReady } from "./wait_ready.ts";
+
+export interface CreateOptions extends BringUpOptions {
+  readonly retain: boolean;
+  /** Called once the cluster's directory is this call's own. `undo` removes what the call has made, and nothing else. */
+  readonly onClaimed?: (undo: () => Promise<void>) => void;
+  /** Puts data into the new cluster's directory before anything runs. */
+  readonly seed?: (spec: ClusterSpec) => Promise<void>;
+  readonly bootstrap?: Bootstrap;
+}
+
+/** `stop` and `down` wait this long for another command, and then go ahead: a command that hangs must not block them. */
+const takeOverMs = 10_000;
+
+/**
+ * Makes and starts a cluster; resolves when every node is Ready. What fails half-way is taken away again, unless
+ * `retain` asks to keep it. `mergeKubeconfig`: also make it the user's current context.
+ */
+export async function createCluster(
+  request: UpRequest,
+  options: CreateOptions & { readonly mergeKubeconfig: boolean },
+  platform: Platform,
+): Promise<ClusterSpec> {
+  if (options.mergeKubeconfig) await requireMergeable(checkName(request.name), null, request.kindName);
+  return await create(request.name, (claims) => provision(request, claims), options, platform);
+}
+
+/** Adds this machine to a cluster that was created on another; resolves when its Node is Ready. */
+export async function joinCluster(
+  request: JoinRequest,
+  options: CreateOptions,
+  platform: Platform,
+): Promise<ClusterSpec> {
+  // Loaded when needed, as all that only machines of several have use for.
+  const { provisionJoined } = await import("../machines/mod.ts");
+  const mergeKubeconfig = request.certificateKey !== undefined;
+  if (mergeKubeconfig) await requireMergeable(checkName(request.name), null);
+  const prepare = (claims: Claims) =>
+    provisionJoined(request, claims, options.waitMs, liveControl(request.name, platform));
+  return await create(request.name, prepare, { ...options, mergeKubeconfig }, platform);
+}
+
+async function create(
+  name: string,
+  prepare: (claims: Claims) => Promise<ClusterSpec>,
+  options: CreateOptions & { readonly mergeKubeconfig: boolean },
+  platform: Platform,
+): Promise<ClusterSpec> {
+  const startedAt = performance.now();
+  stretchDeadlines(options.waitMs);
+  requireInPlace(checkName(name));
+  using held = new DisposableStack();
+  let lock: LifecycleLock | undefined;
+  let undoing: Promise<void> | undefined;
+  const undo = () =>
+    undoing ??= (async () => {
+      if (await lock?.isCurrent()) await removeLocked(name, platform);
+    })();
+  async function directory(): Promise<string> {
+    await requireUnusedName(name);
+    await ensureHome();
+    const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
+    lock = held.use(await claimDirectory(name, tidy, platform));
+    options.onClaimed?.(undo);
+    return dataDirectory(name);
+  }
+  const { nodes = [], objects = [] } = options.bootstrap ?? {};
+  let spec: ClusterSpec;
+  try {
+    spec = await prepare({ directory, hold: (reservation) => held.use(reservation) });
+    await options.seed?.(spec);
+    await writeCreation(name, { step: "start", nodes, objects });
+    await prepareProgram(name, options, platform);
+    await launchSupervisor(spec, platform, options);
+    await waitReady(spec, startedAt, options, platform);
+    await reportHostWarnings(spec, options, platform);
+    await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, platform);
+  } catch (error) {
+    // A failure of the clean-up must not hide the original error. `down` tries again.
+    if (!options.retain) await undo().catch(() => {});
+    throw error;
+  }
+  await finishCreation(spec, { nodes, objects }, platform);
+  return spec;
+}
+
+/** Instant, except at the first start of a version: then it says what takes the time. */
+async function prepareProgram(name: string, { onProgress }: BringUpOptions, { timers }: Platform): Promise<void> {
+  const line = "Preparing the components: this version has not run here before";
+  const timer = timers.schedule(1_000, () => onProgress({ kind: "log", line }));
+  try {
+    await fetchDependencies(await keepProgram(name));
+  } finally {
+    timer.cancel();
+  }
+}
+
+/** Installs the add-ons of a new cluster, or commits a control plane's join, and writes the kubeconfig. */
+async function publish(
+  spec: ClusterSpec,
+  { isNew, merge, waitMs }: { readonly isNew: boolean; readonly merge: boolean; readonly waitMs: number },
+  platform: Platform,
+): Promise<void> {
+  if (isWorkerOnly(spec)) return;
+  if (isNew && spec.joined === undefined) {
+    await applyAddOns(spec, adminClient(spec, platform));
+    await publishWellKnownObjects(spec, adminClient(spec, platform));
+  }
+  await writeKubeconfig(spec, { merge });
+  if (!isNew || spec.joined === undefined) return;
+  await (await import("../machines/mod.ts")).finishJoin(spec, waitMs, platform);
+}
+
+/** Learns what has changed while this machine was off, before its members or kubelets can act on an old roster. */
+async function withCurrentRoster(spec: ClusterSpec, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
+  if (otherMachines(spec).length === 0) return spec;
+  const { refreshRoster } = await import("../machines/mod.ts");
+  if (!await refreshRoster(liveControl(spec.name, platform))) {
+    const line = "No other machine serves the API: it needs a majority of the store's voters to be started";
+    options.onProgress({ kind: "log", line });
+  }
+  return await requireSpec(spec.name);
+}
+
+/** @throws CliError on a machine that its cluster has removed */
+export function requireMembership({ name, isRemoved }: ClusterSpec): void {
+  if (!isRemoved) return;
+  throw failedError(
+    `This machine no longer belongs to cluster "${name}": it was removed, or the cluster was recovered without it`,
+    {
+      hint: `deno task cluster down --name ${name} deletes its data, after which it can join again; ` +
+        `first save what is in ${dataDirectory(name)}/${layout.volumes}, the only copy of its local volumes`,
+    },
+  );
+}
+
+/** A manifest that the API refuses is reported once: the cluster runs, and its user applies the corrected file. */
+async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform: Platform): Promise<void> {
+  try {
+    await applyBootstrap(spec, bootstrap, platform);
+  } catch (error) {
+    if (error instanceof CliError) await writeCreation(spec.name, null);
+    throw error;
+  }
+  await writeCreation(spec.name, null);
+}
+
+/**
+ * Starts a stopped (or killed) cluster again: same objects, same addresses. A running one is only waited for. Either way
+ * it finishes what an interrupted command has left undone.
+ */
+export async function resumeCluster(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
+  stretchDeadlines(options.waitMs);
+  await requireSpec(name);
+  using _lock = await lockLifecycle(name);
+  await finishExchange(name, platform);
+  const spec = await resumeLocked(name, options, platform);
+  await discardRestore(name, options, platform);
+  return spec;
+}
+
+/** {@linkcode resumeCluster} for a caller that holds the lifecycle lock. */
+export async function resumeLocked(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
+  const startedAt = performance.now();
+  using held = new DisposableStack();
+  let spec = await requireSpec(name);
+  const creation = await readCreation(name);
+  if (creation?.step === "prepare") {
+    throw notReadyError(`The creation of cluster "${name}" was interrupted before it could run`, {
+      hint: "repeat the command that was to create it",
+    });
+  }
+  if (runningClustersOf(name).original !== null) requireInPlace(name);
+  // The processes of a cluster that was moved use its former path.
+  if (displacementOf(name) !== null || await askStatus(name, platform) === null) {
+    await requireContainers(spec);
+    await stopProcesses(name, platform);
+    await requireOwnAddress(spec, options, platform);
+    held.use(reserveSlice(spec.slice)); // Where it is taken, `withFreePort` says by which address.
+    // It may have been stopped for years: its authority is at hand, its port perhaps another's.
+    await renewCertificates(`${dataDirectory(name)}/${layout.pki}`, platform.clock.now());
+    spec = await withCurrentRoster(spec, options, platform);
+    requireMembership(spec);
+    const { port } = spec;
+    spec = await withFreePort(spec);
+    if (spec.port !== port) {
+      const line = `Another program listens at 127.0.0.1:${port}: the API is at ${balancerUrl(spec)} now`;
+      options.onProgress({ kind: "log", line });
+    }
+    for (const line of lostMappings(spec)) options.onProgress({ kind: "log", line });
+    if (hasUserContext(spec)) await requireMergeable(name, spec);
+    await prepareProgram(name, options, platform);
+    await launchSupervisor(spec, platform);
+  } else {
+    requireMembership(spec);
+    if (isRootless(spec)) await launchPortForwarder(spec, platform);
+    await applySpec(liveControl(name, platform), options.waitMs);
+  }
+  const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
+    components[kind].renewsNodeLease ? worker?.node ?? [] : []
+  );
+  await withNodeLeasesRenewed(
+    nodes,
+    { ...platform, client: adminClient(spec, platform) },
+    () => waitReady(spec, startedAt, options, platform),
+  );
+  await reportHostWarnings(spec, options, platform);
+  await publish(spec, { isNew: creation !== null, merge: hasUserContext(spec), waitMs: options.waitMs }, platform);
+  if (creation !== null) await finishCreation(spec, creation, platform);
+  return spec;
+}
+
+/** A store with a roster cannot listen without the machine's address. Other clusters start, and listen there once it is back. */
+async function requireOwnAddress(spec: ClusterSpec, options: BringUpOptions, platform: Platform): Promise<void> {
+  if (spec.listen === undefined && spec.joined === undefined) return;
+  const { addressProblem } = await import("../machines/mod.ts");
+  // At boot, the network may come up a little later.
+  const timeoutMs = spec.machineId === undefined ? 0 : options.waitMs / 2;
+  await poll(platform, { timeoutMs, intervalMs: 250 }, () => addressProblem(spec) === null);
+  const problem = addressProblem(spec);
+  if (problem === null) return;
+  if (spec.machineId !== undefined) throw notReadyError(problem.cause, { hint: problem.cure });
+  options.onProgress({ kind: "log", line: `${problem.cause}. To use another: ${problem.cure}` });
+}
+
+/** Whether the user's kubeconfig gets its context. A federation's member has none, so that kubectl stays with the hub. */
+export function hasUserContext(spec: ClusterSpec): boolean {
+  return !isWorkerOnly(spec) && spec.federation?.role !== "member";
+}
+
+/** Ends the processes and keeps the data. @param containerGraceMs between SIGTERM and SIGKILL for programs in pods */
+export async function stopCluster(name: string, containerGraceMs: number, platform: Platform): Promise<void> {
+  using _lock = await lockLifecycle(name, takeOverMs).catch(() => null);
+  await stopProcesses(name, platform, containerGraceMs);
+}
+
+/**
+ * Ends the processes, removes the kubeconfig's entry and the data, also of a half-made cluster. Idempotent.
+ * @returns sentences about what is left in kubeconfigs that cannot be changed, or in a cluster on another machine
+ * @throws CliError for a directory that is not a cluster's
+ */
+export async function removeCluster(name: string, platform: Platform): Promise<readonly string[]> {
+  const [running] = runningClustersOf(checkName(name)).own;
+  const movedTo = running && currentDirectoryOf(running);
+  const isElsewhere = movedTo !== undefined && displacementOf(name) !== null &&
+    await readSpec(name).catch(() => null) === null;
+  if (running !== undefined) await restoreFromMark(running);
+  if (await directoryState(name) === "foreign") {
+    if (running !== undefined) await stopProcesses(name, platform);
+    throw foreignDirectory(name);
+  }
+  using _lock = await lockLifecycle(name, takeOverMs).catch(() => null);
+  const problems = await removeLocked(name, platform);
+  return isElsewhere ? [`Its data was moved to ${movedTo}, and stays there`, ...problems] : problems;
+}
+
+/** {@linkcode removeCluster} for a caller that holds the lifecycle lock. */
+export async function removeLocked(name: string, platform: Platform): Promise<readonly string[]> {
+  const spec = await readSpec(name).catch(() => null);
+  // A copy shares its place in the cluster, and its context, with the original.
+  if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
+  const notDeregistered = (spec?.joined ?? spec?.roster) === undefined
+    ? null
+    : await (await import("../machines/mod.ts")).deregisterMachine(liveControl(name, platform));
+  await stopProcesses(name, platform);
+  const problems = await removeKubeconfig(name);
+  await removeData(name, platform);
+  return notDeregistered === null ? problems : [notDeregistered, ...problems];
+}
+
+/** Says what containers lack on this machine. */
+async function reportHostWarnings(
+  spec: ClusterSpec,
+  { onProgress }: BringUpOptions,
+  platform: Platform,
+): Promise<void> {
+  const supervisorPid = (await askStatus(spec.name, platform))?.supervisorPid ?? 0;
+  for (const line of await hostWarnings(spec, supervisorPid, platform)) onProgress({ kind: "log", line });
+}

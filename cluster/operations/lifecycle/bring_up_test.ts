@@ -1,0 +1,80 @@
+import assert from "node:assert/strict";
+import { createCluster, removeCluster, resumeCluster } from "./bring_up.ts";
+import { toolPlatform } from "../../host/access/tool_platform.ts";
+import type { UpRequest } from "./provision.ts";
+import { ScratchHome } from "../../testing.ts";
+
+const request: UpRequest = {
+  name: "a",
+  controlPlanes: 1,
+  workers: 1,
+  runtime: "hollow",
+  hollowNodes: 0,
+  timers: "fast",
+  port: undefined,
+};
+const options = { waitMs: 60_000, onProgress: () => {}, retain: false, mergeKubeconfig: false };
+const stopped = {
+  "a/cluster.json": JSON.stringify({ ...request, version: 1, clusterId: "c", slice: 64, port: 1 }),
+  "a/pki/sa.key": "key",
+  "a/volumes/claim/data": "precious",
+};
+
+Deno.test("createCluster() leaves the cluster of that name alone, whatever it refuses", async () => {
+  using home = new ScratchHome(stopped);
+  const refusals: readonly [Partial<UpRequest>, RegExp][] = [
+    [{}, /already exists/],
+    [{ controlPlanes: 2 }, /even number/],
+    [{ evictionHard: "soon" }, /--eviction-hard/],
+    [{ listen: "127.0.0.1" }, /Invalid --listen/],
+  ];
+  for (const [change, reason] of refusals) {
+    await assert.rejects(createCluster({ ...request, ...change }, options, toolPlatform()), reason);
+    assert.deepEqual(home.files(), stopped);
+  }
+});
+
+Deno.test("createCluster() leaves a cluster alone whose spec is damaged or lost", async () => {
+  const { "a/cluster.json": _, ...lost } = stopped;
+  for (const files of [lost, { ...lost, "a/cluster.json": "{" }]) {
+    using home = new ScratchHome(files);
+    await assert.rejects(createCluster(request, options, toolPlatform()), /already exists/);
+    assert.deepEqual(home.files(), files);
+    await removeCluster("a", toolPlatform());
+    assert.deepEqual(home.files(), {});
+  }
+});
+
+Deno.test("createCluster() and removeCluster() do not touch a directory that is not a cluster's", async () => {
+  const files = { "a/thesis.tex": "mine" };
+  using home = new ScratchHome(files);
+  await assert.rejects(createCluster(request, options, toolPlatform()), /not the directory of a cluster/);
+  await assert.rejects(removeCluster("a", toolPlatform()), /not the directory of a cluster/);
+  assert.deepEqual(home.files(), files);
+});
+
+Deno.test("createCluster() removes what it made itself when a later step fails", async () => {
+  using home = new ScratchHome({});
+  const seed = () => Promise.reject(new Error("no seed"));
+  await assert.rejects(createCluster(request, { ...options, seed }, toolPlatform()), /no seed/);
+  assert.deepEqual(home.files(), { "slices.lock": "" });
+});
+
+Deno.test("resumeCluster() does not start a cluster whose first data was never written whole", async () => {
+  using _home = new ScratchHome({});
+  const seed = () => Promise.reject(new Error("no seed"));
+  await assert.rejects(createCluster(request, { ...options, seed, retain: true }, toolPlatform()), /no seed/);
+  await assert.rejects(resumeCluster("a", options, toolPlatform()), /interrupted before it could run/);
+  // The name is free for the repeated command.
+  await assert.rejects(createCluster(request, { ...options, seed }, toolPlatform()), /no seed/);
+});
+
+Deno.test("removeCluster() keeps the context of another home's cluster of the same name", async () => {
+  const kubeconfig = `clusters:
+- name: sauropod-a
+  cluster: {server: "https://127.0.0.1:2", certificate-authority-data: ${btoa("theirs")}}
+`;
+  using home = new ScratchHome({ ...stopped, "a/pki/ca.crt": "ours", kubeconfig });
+  await removeCluster("a", toolPlatform());
+  assert.deepEqual(home.files(), { kubeconfig });
+});

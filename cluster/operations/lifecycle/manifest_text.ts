@@ -1,0 +1,57 @@
+import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { unpastedYaml } from "../../../base/values/mod.ts";
+
+/**
+ * The objects of a manifest: any number of YAML or JSON documents, lists opened.
+ * @throws TypeError for a document that is no Kubernetes object, YamlSyntaxError for one that is no YAML; both name the line
+ */
+export function objectsOfText(text: string): KubeObject[] {
+  try {
+    return objectsAsWritten(text);
+  } catch (error) {
+    const unpasted = unpastedYaml(text);
+    if (!(error instanceof YamlSyntaxError) || unpasted === text) throw error;
+    return objectsAsWritten(unpasted);
+  }
+}
+
+function objectsAsWritten(text: string): KubeObject[] {
+  const objects: KubeObject[] = [];
+  let lineBefore = 0;
+  for (const part of text.split(/^---(?=\s|$).*$/m)) {
+    const value = parseAt(part, lineBefore);
+    if (value !== undefined && value !== null) objects.push(...opened(value, lineBefore + firstLine(part)));
+    lineBefore += part.split("\n").length - 1;
+  }
+  return objects;
+}
+
+function parseAt(part: string, lineBefore: number): unknown {
+  try {
+    return parseYaml(part).value;
+  } catch (cause) {
+    if (!(cause instanceof YamlSyntaxError)) throw cause;
+    const message = cause.message.replace(/\bline (\d+)/, (_, line) => `line ${Number(line) + lineBefore}`);
+    throw new YamlSyntaxError(message, { cause });
+  }
+}
+
+/** Returns the number, from 1, of the first line that is neither blank nor a comment. */
+function firstLine(part: string): number {
+  return part.split("\n").findIndex((line) => /^\s*[^\s#]/.test(line)) + 1;
+}
+
+function opened(value: unknown, line: number): readonly KubeObject[] {
+  if (!isObject(value)) {
+    throw new TypeError(`line ${line}: not a Kubernetes object: ${JSON.stringify(value)?.slice(0, 100)}`);
+  }
+  const { items } = value as { items?: unknown };
+  if (value.kind?.endsWith("List") !== true || !Array.isArray(items)) return [value];
+  return items.flatMap((item) => opened(item, line));
+}
+
+function isObject(value: unknown): value is KubeObject {
+  return typeof value === "object" && value !== null && "apiVersion" in value && "kind" in value &&
+    typeof value.kind === "string" && typeof value.apiVersion === "string";
+}

@@ -1,0 +1,27 @@
+/** Creating, resuming and removing clusters. */
+export { readManifests } from "./bootstrap.ts";
+export {
+  createCluster,
+  type CreateOptions,
+  hasUserContext,
+  joinCluster,
+  removeCluster,
+  removeLocked,
+  requireMembership,
+  resumeCluster,
+  resumeLocked,
+  stopCluster,
+} from "./bring_up.ts";
+export {
+  commitStaging,
+  discardRestore,
+  discardStaging,
+  finishExchange,
+  makeStaging,
+  requireExchangeable,
+  revertExchange,
+} from "./exchange.ts";
+export { type ClusterOptions, type LiveCluster, startLiveCluster } from "./live_cluster.ts";
+export { objectsOfText } from "./manifest_text.ts";
+export { checkCounts, checkListen, findCriAddress, type UpRequest } from "./provision.ts";
+export type { BringUpOptions, Progress } from "./wait_ready.ts";

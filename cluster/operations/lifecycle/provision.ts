@@ -1,0 +1,318 @@
+import { omitUndefined } from "../../../base/objects.ts";
+import { gatherEntropy } from "../../../platform/deno/mod.ts";
+import { chooseAddOns } from "../../host/addons/mod.ts";
+import type { ApiServerRequest, ReadOptions } from "../../host/apiserver/mod.ts";
+import { chooseRuntime, type RuntimeChoice, wantedRuntime } from "../../host/runtime/mod.ts";
+import { failedError, usageError } from "../../system/mod.ts";
+import {
+  type AddOn,
+  type ClusterSpec,
+  hasOwnPodNetwork,
+  hasPodNetwork,
+  maxControlPlanes,
+  maxHollowNodes,
+  maxWorkers,
+  numberedInstance,
+  type PortMapping,
+  type ProxyMode,
+  runtimeOf,
+  type StoreBug,
+  tcpEndpoint,
+  type TimerProfile,
+  type WorkerRuntime,
+} from "../../model/mod.ts";
+import { type OptionValues, storedOptions } from "../../options/mod.ts";
+import { readCloudRequest } from "./cloud_request.ts";
+import {
+  type ExternalStoreRequest,
+  readExternalStore,
+  readStoreRequest,
+  type StoreRequest,
+} from "../../host/store/mod.ts";
+import { checkName, type Claims, layout, writeSpec } from "../../directory/mod.ts";
+import {
+  addressesForOthers,
+  allSlices,
+  checkRanges,
+  claimSlice,
+  isFree,
+  pickPort,
+  planRanges,
+  readUsedCidrs,
+  requireLoopback,
+  requireMappable,
+  whyNotFree,
+  withBestProxyMode,
+} from "../../host/network/mod.ts";
+import { writeIdentities } from "../../host/pki/mod.ts";
+
+/**
+ * The request of `up`: the values of `options.ts`, and those whose shape differs from their flags. {@linkcode
+ * provision} checks their ranges.
+ */
+export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | "workerNames" | "federation"> {
+  readonly name: string;
+  readonly controlPlanes: number;
+  readonly workers: number;
+  readonly runtime: "auto" | WorkerRuntime;
+  readonly hollowNodes: number;
+  readonly timers: TimerProfile;
+  readonly port: number | undefined;
+  /** A real etcd in the place of our own members. */
+  readonly store?: ExternalStoreRequest;
+  /** For benchmarks: the caller posts Node objects that no kubelet stands behind, and nobody judges them. */
+  readonly bareNodes?: boolean;
+  /** Absent: those that clusters of its runtime usually have. */
+  readonly addOns?: readonly AddOn[] | undefined;
+  /** Beside those. */
+  readonly moreAddOns?: readonly AddOn[] | undefined;
+  /** Absent: the best that works here. */
+  readonly proxyMode?: ProxyMode | undefined;
+  readonly apiServer?: ApiServerRequest;
+  readonly schedulerProfiles?: ClusterSpec["schedulerProfiles"];
+  /** Test-only: what is wrong with the store. */
+  readonly bug?: StoreBug | undefined;
+  readonly losesPageCache?: boolean;
+  /** Only the store's members: for experiments on the store alone. */
+  readonly storeOnly?: boolean;
+  readonly storeOptions?: StoreRequest;
+  readonly ports?: readonly PortMapping[];
+}
+
+function between(what: string, value: number, low: number, high: number): void {
+  if (!Number.isSafeInteger(value) || value < low || value > high) {
+    throw usageError(`Invalid ${what} ${value}: must be a whole number from ${low} to ${high}`);
+  }
+}
+
+/** @param prefix `--` where they were said by flags @throws CliError for counts that no cluster can have */
+export function checkCounts(
+  { controlPlanes, workers, hollowNodes }: Pick<ClusterSpec, "controlPlanes" | "workers" | "hollowNodes">,
+  prefix = "",
+): void {
+  between(`${prefix}control-planes`, controlPlanes, 1, maxControlPlanes);
+  if (controlPlanes % 2 === 0) {
+    throw usageError(
+      `Invalid ${prefix}control-planes ${controlPlanes}: an even number of members survives no more failures than one less`,
+      { hint: `use ${controlPlanes - 1} or ${controlPlanes + 1}` },
+    );
+  }
+  between(`${prefix}workers`, workers, 0, maxWorkers);
+  between(`${prefix}hollow-nodes`, hollowNodes, 0, maxHollowNodes);
+}
+
+function checkRequest(request: UpRequest): void {
+  checkName(request.name);
+  checkCounts(request, "--");
+  if (request.port !== undefined) between("--port", request.port, 1, 65_535);
+  if (request.listen !== undefined) checkListen(request.listen, request.port);
+  if (request.registry !== undefined) between("--registry", request.registry, 1, 65_535);
+  requireMappable(request);
+  checkRanges(request);
+  if (request.traceSampling !== undefined) between("--trace-sampling", request.traceSampling, 0, 1_000_000);
+}
+
+export function checkListen(address: string, port: number | undefined): void {
+  const others = addressesForOthers();
+  if (others.includes(address)) {
+    if (port === undefined || isFree(address, port)) return;
+    throw failedError(`Cannot listen on ${address}:${port}: it is in use`);
+  }
+  throw usageError(`Invalid --listen ${address}: other machines cannot reach this machine at that address`, {
+    hint: `this machine has ${others.length === 0 ? "no address for others" : others.join(", ")}`,
+  });
+}
+
+async function checkVirtualIp({ virtualIp, listen, allInOne }: UpRequest, canBeJoined: boolean, port: number) {
+  if (virtualIp === undefined) return;
+  if (listen === undefined || !canBeJoined || allInOne === true) {
+    throw usageError("--virtual-ip is for a cluster that control planes can join", {
+      hint: "that takes root, --listen and --runtime container, without --all-in-one and CNI",
+    });
+  }
+  const reason = await whyNotFree(virtualIp, listen, port);
+  if (reason !== null) throw usageError(`Cannot use --virtual-ip ${virtualIp}: ${reason}`);
+}
+
+async function checkThresholds(text: string | undefined): Promise<void> {
+  if (text === undefined) return;
+  const { parseThresholds } = await import("../../../kubelet/mod.ts");
+  try {
+    parseThresholds(text);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw usageError(`--eviction-hard: ${error.message}`);
+  }
+}
+
+/**
+ * Reads and validates the apiserver options. That needs the whole apiserver, which is loaded only when an option is
+ * given.
+ */
+async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOptions> {
+  if (Object.values(request).every((each) => each === undefined || each === false)) {
+    return { options: {}, files: new Map() };
+  }
+  return await (await import("../../host/apiserver/mod.ts")).readApiServerRequest(request);
+}
+
+async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice> {
+  const wanted = wantedRuntime(asked);
+  if (wanted !== null && !hasPodNetwork({ runtime: wanted })) {
+    return { runtime: wanted, isFallback: false, obstacles: [], isRootless: false, hasNftables: false };
+  }
+  const choice = await chooseRuntime(asked);
+  const { runtime, obstacles, isRootless } = choice;
+  if (runtimeOf(choice).usesCriSocket && isRootless) {
+    throw failedError("Only root can set up pod networks for a CRI runtime", {
+      hint: "use sudo, or --runtime container, which any user may",
+    });
+  }
+  if (hasPodNetwork({ runtime }) && obstacles.length > 0) {
+    throw failedError(`Containers cannot be isolated here. ${obstacles.join(". ")}`, {
+      hint: "--runtime process runs the built-in images as plain processes, with any user",
+    });
+  }
+  return { ...choice, isRootless: isRootless && runtimeOf(choice).managesContainers };
+}
+
+/** Where containerd and CRI-O listen, as Kubernetes looks for them. */
+const criSockets = ["/run/containerd/containerd.sock", "/run/crio/crio.sock", "/run/cri-dockerd.sock"];
+
+/** @throws CliError when none is there */
+export async function findCriAddress(wanted: string | undefined): Promise<string> {
+  const isSocket = (path: string) => Deno.stat(path).then((info) => info.isSocket === true, () => false);
+  const candidates = wanted === undefined ? criSockets : [wanted.replace(/^unix:(\/\/)?/, "")];
+  for (const path of candidates) if (await isSocket(path)) return `unix:${path}`;
+  throw failedError(`No container runtime listens at ${candidates.join(" or ")}`, {
+    hint: "start containerd or CRI-O, say where with --cri-socket, or use --runtime container, which needs neither",
+  });
+}
+
+/** Where distributions and Kubernetes's own packages put CNI plug-ins. */
+const cniDirectories = ["/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"];
+
+/** @throws CliError naming the file, and what is wrong with it */
+async function findCni(
+  { cniConfDir, cniBinDir }: Pick<UpRequest, "cniConfDir" | "cniBinDir">,
+  { runtime, isRootless }: Pick<RuntimeChoice, "runtime" | "isRootless">,
+): Promise<ClusterSpec["cni"]> {
+  if (cniConfDir === undefined) {
+    if (cniBinDir === undefined) return undefined;
+    throw usageError("--cni-bin-dir goes with --cni-conf-dir");
+  }
+  if (runtimeOf({ runtime }).podNetwork !== "own") {
+    throw usageError(`--cni-conf-dir is for --runtime container: pods of ${runtime} have other networks`);
+  }
+  if (isRootless) throw usageError("CNI plug-ins change the host's network, which needs root");
+  const { CniError, readNetworkConfig } = await import("../../../containers/mod.ts");
+  const { createDisk } = await import("../../../platform/deno/mod.ts");
+  const absolute = (path: string) => Deno.realPath(path).catch(() => path);
+  const cni = {
+    configDirectory: await absolute(cniConfDir),
+    pluginDirectories: cniBinDir === undefined ? cniDirectories : [await absolute(cniBinDir)],
+  };
+  await readNetworkConfig(cni, createDisk()).catch((error) => {
+    if (!(error instanceof CniError)) throw error;
+    throw usageError(error.message, { hint: "plug-ins: apt install containernetworking-plugins" });
+  });
+  return cni;
+}
+
+/** Checks the request, and only then fills the data directory of a new cluster: addresses, certificates, spec. */
+export async function provision(request: UpRequest, claims: Claims): Promise<ClusterSpec> {
+  checkRequest(request);
+  const cloud = readCloudRequest(request);
+  if (Deno.build.os === "windows") {
+    throw failedError("A cluster's processes need unix sockets and signals, which Deno lacks on Windows", {
+      hint: "run it in WSL 2; Cluster.sim() needs neither",
+    });
+  }
+  gatherEntropy();
+  const choice = await checkRuntime(request.runtime);
+  const { runtime, isRootless } = choice;
+  const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket) : undefined;
+  const cni = await findCni(request, { runtime, isRootless });
+  const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
+  const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
+  if (request.proxyMode === "nft" && !hasOwnPodNetwork({ runtime, cni })) {
+    throw usageError("--proxy-mode nft needs the cluster's own pod network: --runtime container, without CNI");
+  }
+  if (request.isolateNodes === true && !hasOwnPodNetwork({ runtime, cni })) {
+    const message = "--isolate-nodes needs the cluster's own pod network: --runtime container, without CNI";
+    throw usageError(message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
+  }
+  const external = request.store === undefined ? null : await readExternalStore(request.store);
+  const storeOptions = readStoreRequest(request.storeOptions ?? {});
+  if (external !== null && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
+    throw usageError("Store flags cannot be used with --store: configure the external etcd itself");
+  }
+  const apiServer = await readApiServerOptions(request.apiServer ?? {});
+  await checkThresholds(request.evictionHard);
+  const port = pickPort(request.port);
+  await checkVirtualIp(request, !isRootless && hasOwnPodNetwork({ runtime, cni }), port);
+  const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
+  if (!hasPodNetwork({ runtime }) && (request.podCidr ?? request.serviceCidr) !== undefined) {
+    const message = `--pod-cidr and --service-cidr need --runtime container: with ${runtime} all is on the loopback`;
+    throw usageError(message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
+  }
+  const ranges = hasPodNetwork({ runtime })
+    ? planRanges(request, { used: await readUsedCidrs(), slices: allSlices, isRootless })
+    : null;
+  const directory = await claims.directory();
+  const claim = await claimSlice(request.name, ranges?.otherUse);
+  claims.hold(claim);
+  const spec: ClusterSpec = omitUndefined({
+    version: 1,
+    name: request.name,
+    clusterId: crypto.randomUUID(),
+    controlPlanes: request.controlPlanes,
+    workers: request.workers,
+    workerNames: request.workerNames,
+    kindName: request.kindName,
+    federation: request.federation,
+    runtime,
+    containerObstacle: choice.isFallback ? choice.obstacles.join(". ") : undefined,
+    enclosed: isRootless || undefined,
+    criAddress,
+    cni,
+    hollowNodes: request.hollowNodes,
+    addOns: unlessEmpty(addOns),
+    proxyMode: request.proxyMode,
+    schedulerProfiles: request.schedulerProfiles,
+    timers: request.timers,
+    cloud,
+    ...storedOptions(request),
+    nodeLifecycle: request.bareNodes === true ? false : undefined,
+    apiServer: unlessEmpty(apiServer.options),
+    store: external?.store,
+    bug: request.bug,
+    losesPageCache: request.losesPageCache || request.bug === "skip-fsync" || undefined,
+    storeOnly: request.storeOnly || undefined,
+    storeOptions: unlessEmpty(storeOptions),
+    traceSamplingPerMillion: request.traceSampling,
+    registryPort,
+    ports: unlessEmpty(request.ports ?? []),
+    slice: claim.slice,
+    ...ranges?.rangesFor(claim.slice),
+    port,
+  });
+  requireLoopback(tcpEndpoint(numberedInstance(spec, "apiserver", 0)).host);
+  await Deno.mkdir(`${directory}/${layout.pki}`, { mode: 0o700 });
+  for (const [file, text] of external?.files ?? []) {
+    await Deno.writeTextFile(`${directory}/${layout.pki}/${file}`, text, { mode: 0o600 });
+  }
+  if (apiServer.files.size > 0) await Deno.mkdir(`${directory}/${layout.config}`, { mode: 0o700 });
+  for (const [file, text] of apiServer.files) {
+    await Deno.writeTextFile(`${directory}/${layout.config}/${file}`, text, { mode: 0o600 });
+  }
+  await writeSpec(directory, spec);
+  // Together: the firewall's trial mostly waits for the kernel. Both end before a failure has the directory removed.
+  const steps = [withBestProxyMode(spec, choice.hasNftables), writeIdentities(spec)] as const;
+  await Promise.allSettled(steps);
+  return (await Promise.all(steps))[0];
+}
+
+function unlessEmpty<T extends object>(value: T): T | undefined {
+  return Object.keys(value).length === 0 ? undefined : value;
+}

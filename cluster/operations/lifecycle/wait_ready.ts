@@ -1,0 +1,136 @@
+import { isControllerEnabled } from "../../../api/controller_names.ts";
+import type { Node } from "../../../api/gen/types.ts";
+import { nodes as nodeResource, serviceAccounts } from "../../../api/resources.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { adminClient } from "../../host/access/mod.ts";
+import { type ClusterSpec, definitionOf, isReady, isStandby, processesOf } from "../../model/mod.ts";
+import type { ComponentStatus } from "../../host/supervisor/mod.ts";
+import { CliError, failedError, notReadyError } from "../../system/mod.ts";
+import { askStatus, failureDetails } from "../control/mod.ts";
+import { memberProblems } from "../../host/store/mod.ts";
+import { machineAnnotation } from "../../../api/volume_binding.ts";
+
+/** An event of the start-up, for a progress display. */
+export type Progress =
+  | { readonly kind: "ready"; readonly name: string; readonly detail: string; readonly elapsedMs: number }
+  | { readonly kind: "notReady"; readonly name: string; readonly detail: string }
+  /** A line of a failing component's log. */
+  | { readonly kind: "log"; readonly line: string };
+
+export interface BringUpOptions {
+  readonly waitMs: number;
+  /** For a new cluster: keep what was made when it fails. An existing cluster is always kept. */
+  readonly retain?: boolean;
+  /** For a new cluster: its standby schedulers and controller managers start after it is ready, and nobody waits for them. */
+  readonly defersStandbys?: boolean;
+  readonly onProgress: (progress: Progress) => void;
+}
+
+const pollMs = 25;
+/** A component that died this often before all were ready will not recover by itself. */
+const restartsMax = 6;
+
+/** Tells as each component and then the nodes become ready; throws when that takes too long. */
+export async function waitReady(
+  spec: ClusterSpec,
+  startedAt: number,
+  options: BringUpOptions,
+  platform: Platform,
+): Promise<void> {
+  // From now: a first start may have spent long on downloads, which have a deadline of their own.
+  const deadline = performance.now() + options.waitMs;
+  await waitForComponents(spec, startedAt, deadline, options, platform);
+  if (spec.storeOnly === true) return;
+  const client = adminClient(spec, platform);
+  const { joined } = spec;
+  const wanted = spec.workers + spec.hollowNodes;
+  const seconds = Math.round(options.waitMs / 1000);
+  const isAwaited = ({ metadata }: Readonly<Node>) =>
+    joined === undefined ? metadata?.annotations?.[machineAnnotation] === undefined : metadata?.name === joined.node;
+  let ready = 0;
+  const isUsable = await poll(platform, { timeoutMs: deadline - performance.now(), intervalMs: pollMs }, async () => {
+    const list = await client.list<Node>(nodeResource).catch(() => null);
+    ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
+    // Without it no pod can be created: the first command after `up` may be `kubectl run`.
+    return ready >= wanted &&
+      (joined !== undefined || !isControllerEnabled("serviceaccount", spec.controllers) ||
+        await client.get(serviceAccounts, "default", "default").catch(() => null));
+  });
+  if (isUsable === undefined) {
+    const kubelet = processesOf(spec).find((each) => spec.allInOne === true || definitionOf(each).renewsNodeLease);
+    const [missing, component] = ready < wanted
+      ? [`Only ${ready} of ${wanted} nodes were Ready`, kubelet?.name]
+      : ["The ServiceAccount default/default did not exist", "controller-manager-0"];
+    throw notReadyError(`${missing} after ${seconds} s`, {
+      hint: `see deno task cluster logs ${component}; ${moreTime(options)}`,
+    });
+  }
+  const elapsedMs = performance.now() - startedAt;
+  options.onProgress({ kind: "ready", name: "nodes", detail: `${wanted} of ${wanted} Ready`, elapsedMs });
+}
+
+async function waitForComponents(
+  spec: ClusterSpec,
+  startedAt: number,
+  deadline: number,
+  options: BringUpOptions,
+  platform: Platform,
+): Promise<void> {
+  const announced = new Set<string>();
+  const wanted = new Set(
+    processesOf(spec).filter((each) =>
+      definitionOf(each).wave !== "late" && !(options.defersStandbys && isStandby(each))
+    ).map(({ name }) => name),
+  );
+  for (let whileReady = 0;;) {
+    const components = (await askStatus(spec.name, platform, { whileReady }))?.components ?? [];
+    whileReady = components.filter(({ ready }) => ready).length;
+    for (const component of components) {
+      if (!component.ready || announced.has(component.name)) continue;
+      announced.add(component.name);
+      const elapsedMs = performance.now() - startedAt;
+      options.onProgress({ kind: "ready", name: component.name, detail: component.address, elapsedMs });
+    }
+    if (components.filter((each) => each.ready && wanted.has(each.name)).length === wanted.size) return;
+    await requireUsableMembers(spec, components);
+    const broken = components.find((each) => !each.ready && each.restarts >= restartsMax);
+    if (broken !== undefined || performance.now() > deadline) {
+      throw await notReady(spec, components, broken?.name ?? null, options);
+    }
+    await platform.timers.sleep(pollMs);
+  }
+}
+
+/** A member that refuses its data will do so again. Waits until each has tried, because the repair depends on how many do. */
+async function requireUsableMembers(spec: ClusterSpec, components: readonly ComponentStatus[]): Promise<void> {
+  const members = components.filter((each) => spec.allInOne === true || definitionOf(each).isRaftMember);
+  // Two restarts leave the others, which started at the same time, time for their own verdict.
+  if (!members.some(({ ready, restarts }) => !ready && restarts >= 2)) return;
+  const problems = await memberProblems(spec);
+  if (problems[0] === undefined) return;
+  const message = problems.map(({ name, message }) => `${name}: ${message}`).join("\n   ");
+  throw failedError(message, { hint: problems[0].hint });
+}
+
+async function notReady(
+  spec: ClusterSpec,
+  components: readonly ComponentStatus[],
+  broken: string | null,
+  options: BringUpOptions,
+): Promise<CliError> {
+  for (const { name, state, ready } of components) {
+    if (!ready) options.onProgress({ kind: "notReady", name, detail: state });
+  }
+  for (const line of await failureDetails(spec, components)) options.onProgress({ kind: "log", line });
+  const toKeep = options.retain === false ? "; --retain keeps the cluster for inspection" : "";
+  return broken === null
+    ? notReadyError(`Not all components were ready after ${Math.round(options.waitMs / 1000)} s`, {
+      hint: moreTime(options) + toKeep,
+    })
+    : failedError(`${broken} keeps crashing`, { hint: "its last log lines are above" + toKeep });
+}
+
+function moreTime({ waitMs }: BringUpOptions): string {
+  return `more time: --wait ${Math.max(120, Math.ceil(waitMs / 500))}s`;
+}

@@ -1,0 +1,158 @@
+/**
+ * This module has the steps of `join --control-plane` beyond a worker's join. The membership controller does the rest.
+ */
+import { must } from "../../../base/assert.ts";
+import type { RestClient } from "../../../client/types.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { adminClient } from "../../host/access/mod.ts";
+import { failedError, notReadyError } from "../../system/mod.ts";
+import {
+  type ClusterSpec,
+  firstMemberPort,
+  type MachineRoster,
+  maxControlPlanes,
+  maxStoreNumber,
+  ownMachine,
+  portsOf,
+  type RosterMachine,
+  withMachine,
+} from "../../model/mod.ts";
+import { isFree } from "../../host/network/mod.ts";
+import { ownVersions } from "../../host/supervisor/mod.ts";
+import { changeRoster, type Published } from "./roster_object.ts";
+import type { SharedKeys } from "./shared_keys.ts";
+import { closedPorts } from "./survey.ts";
+
+export type Candidate = Pick<RosterMachine, "name" | "address">;
+
+const pollMs = 200;
+/** For the other machines to connect to one whose components are ready. A new leader of `machines` may be needed first. */
+const reachedWithinMs = 20_000;
+const memberPortsMax = 20;
+
+/** The first port of a pair at which a new member of this machine can listen. @throws CliError */
+export function freeMemberPort(address: string, taken: readonly number[]): number {
+  for (let port = firstMemberPort; port < firstMemberPort + memberPortsMax; port += 2) {
+    if ([port, port + 1].every((each) => !taken.includes(each) && isFree(address, each))) return port;
+  }
+  const last = firstMemberPort + memberPortsMax - 1;
+  throw failedError(
+    `The store needs two ports between ${firstMemberPort} and ${last} of ${address}, and they are in use`,
+  );
+}
+
+/** An earlier join of the same machine, which was interrupted or has been given up. */
+function isLeftover(machine: RosterMachine, { name, address }: Candidate): boolean {
+  return machine.state !== "ready" && machine.name === name && machine.address === address;
+}
+
+/** Everything that can be refused before anything is changed. @throws CliError */
+export async function requireAdmissible(
+  roster: MachineRoster,
+  candidate: Candidate,
+  platform: Platform,
+): Promise<void> {
+  const ready = roster.machines.filter(({ state }) => state === "ready");
+  if (!ready.some(({ version }) => version === ownVersions.sauropod)) {
+    const theirs = [...new Set(ready.map(({ version }) => version))].join(" and ");
+    throw failedError(`This is Sauropod ${ownVersions.sauropod}, and the cluster's control planes run ${theirs}`, {
+      hint: "join with the cluster's version, or upgrade the cluster first",
+    });
+  }
+  freeControlPlane({ ...roster, machines: roster.machines.filter((each) => !isLeftover(each, candidate)) }, candidate);
+  await Promise.all(ready.map(async (machine) => {
+    const closed = await closedPorts(machine, platform);
+    if (closed.length === 0) return;
+    throw notReadyError(`Cannot connect to machine ${machine.name} at ${machine.address}, port ${closed.join(", ")}`, {
+      hint: `open them in its firewall, or start it; if it is gone: deno task cluster machine remove ${machine.name}`,
+    });
+  }));
+}
+
+/** The number for the candidate's apiserver. @throws CliError if the roster has no place for it */
+function freeControlPlane({ machines, nextMember }: MachineRoster, { name, address }: Candidate): number {
+  const same = machines.find((each) => each.name === name || each.address === address);
+  if (same !== undefined) {
+    throw failedError(`The cluster has a control-plane machine ${same.name} at ${same.address} already`, {
+      hint: `${same.address === address ? "" : "choose another --node-name; "}if that one is gone for good: ` +
+        `deno task cluster machine remove ${same.name}`,
+    });
+  }
+  const taken = machines.flatMap(({ controlPlanes }) => controlPlanes);
+  const number = Array.from({ length: maxControlPlanes }, (_, i) => i).find((each) => !taken.includes(each));
+  if (number === undefined) throw failedError(`The cluster has ${maxControlPlanes} control planes, which is the limit`);
+  if (nextMember > maxStoreNumber) throw failedError("Cannot add a member to the store: all its addresses were used");
+  return number;
+}
+
+/** An administrator's certificate, before this machine has any files. */
+export async function issueAdmin({ files }: SharedKeys): Promise<{ cert: string; key: string }> {
+  const { loadAuthority } = await import("../../host/authority/mod.ts");
+  const authority = await loadAuthority({ cert: files["pki/ca.crt"] ?? "", key: files["pki/ca.key"] ?? "" });
+  return await authority.issue({ commonName: "kubernetes-admin", organizations: ["system:masters"], usage: "client" });
+}
+
+/** Lists the machine as joining. Unless {@linkcode finishJoin} follows by its deadline, the cluster drops it again. */
+export async function enterRoster(
+  admin: RestClient,
+  entry: Candidate & Pick<RosterMachine, "id" | "apiPort">,
+  { waitMs, clockAheadMs }: { readonly waitMs: number; readonly clockAheadMs: number },
+  platform: Platform,
+): Promise<Published> {
+  const port = freeMemberPort(entry.address, [entry.apiPort]);
+  const entered = await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, async () => {
+    const published = await changeRoster(admin, ({ roster, settings }) => {
+      const leftover = roster.machines.find((each) => isLeftover(each, entry));
+      if (leftover?.state === "leaving") return null;
+      if (leftover !== undefined) return { roster: withMachine(roster, leftover.id, { state: "leaving" }) };
+      const machine: RosterMachine = {
+        ...entry,
+        controlPlanes: [freeControlPlane(roster, entry)],
+        members: [{ number: roster.nextMember, port }],
+        state: "joining",
+        // The components, and then the store's copy, may each take this long.
+        deadline: platform.clock.now() - clockAheadMs + 2 * waitMs,
+        version: ownVersions.sauropod,
+        // The caller installs these keys before an apiserver starts.
+        ...settings.encryptionKeys && { keyGeneration: settings.encryptionKeys.generation },
+      };
+      return { roster: { ...roster, nextMember: roster.nextMember + 1, machines: [...roster.machines, machine] } };
+    });
+    return published.roster.machines.some(({ id }) => id === entry.id) && published;
+  });
+  if (entered !== undefined) return entered;
+  throw notReadyError(`The cluster has not yet dropped the earlier join of ${entry.name}`, { hint: "try again" });
+}
+
+/** Has the cluster drop a machine whose join has not finished. */
+export async function withdraw(admin: RestClient, id: string): Promise<Published> {
+  return await changeRoster(admin, ({ roster }) => {
+    const isJoining = ownMachine({ roster, machineId: id })?.state === "joining";
+    return isJoining ? { roster: withMachine(roster, id, { state: "leaving" }) } : null;
+  });
+}
+
+/** Commits the join, once the other machines have reached this one. From then on it may vote. @throws CliError */
+export async function finishJoin(spec: ClusterSpec, waitMs: number, platform: Platform): Promise<void> {
+  const { id, name, address, ...machine } = must(ownMachine(spec), "the machine is in the roster");
+  const client = adminClient(spec, platform);
+  const timeoutMs = Math.max(reachedWithinMs, waitMs / 3);
+  const isReady = await poll(platform, { timeoutMs, intervalMs: pollMs }, async () => {
+    const { roster } = await changeRoster(client, ({ roster }) => {
+      const own = ownMachine({ roster, machineId: id });
+      if (own === undefined || own.state === "leaving") {
+        throw failedError(`The cluster has given up the join of ${name}`, { hint: "run down here, and join again" });
+      }
+      return own.state === "joining" && own.isReachable
+        ? { roster: withMachine(roster, id, { state: "ready" }) }
+        : null;
+    });
+    return ownMachine({ roster, machineId: id })?.state === "ready";
+  });
+  if (isReady) return;
+  const ports = portsOf({ id, name, address, ...machine }).join(", ");
+  throw notReadyError(`The other machines cannot connect to this one at ${address}, on one of the ports ${ports}`, {
+    hint: "open them in this machine's firewall",
+  });
+}

@@ -1,0 +1,174 @@
+import { decodeBase64 } from "../../../base/base64.ts";
+import type { CertificateSigningRequest, Node } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { certificateSigningRequests, nodes as nodeResource } from "../../../api/resources.ts";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { createInformer } from "../../../client/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
+import type { Certificates, Component, Platform, Timer } from "../../../platform/mod.ts";
+import {
+  hasOwnRange,
+  type MachineIdentity,
+  type MachinePlan,
+  mayServeAs,
+  type Neighbour,
+  planMachines,
+} from "./neighbours.ts";
+import { machineAnnotation } from "../../../api/volume_binding.ts";
+
+/** This machine's routes to the pods of other machines. */
+export interface PodRoutes {
+  /** Adds the route. @param joinedFrom this machine's address, if it has joined @returns why that is impossible, or null on success */
+  open(neighbour: Neighbour, joinedFrom: string | undefined): Promise<string | null>;
+  close(neighbour: Neighbour): Promise<void>;
+  /** Addresses and ranges from which connections to pods may come from now on. */
+  admit(peers: readonly string[]): Promise<void>;
+}
+
+export interface MachineControllerConfig {
+  readonly identity: MachineIdentity;
+  readonly routes: PodRoutes;
+  /** No kubelet gets a certificate for one of these, with which it could pose as the API. */
+  readonly apiNames: readonly string[];
+  /** Whether this machine admits others now. Absent on a worker, which never does. */
+  readonly isLeader?: () => boolean;
+  /** Sets the detail that `cluster status` shows. */
+  readonly report: (detail: string) => void;
+}
+
+type ControllerDeps = Pick<Platform, "clock" | "timers" | "random" | "log"> & {
+  readonly client: RestClient;
+  readonly certificates: Pick<Certificates, "readRequest">;
+};
+
+/** Network managers take foreign routes away, and nobody tells. */
+const renewMs = 10_000;
+const retryMs = 1_000;
+
+/**
+ * Maintains the routes between the pods of the cluster's machines. On one machine it also allocates pod CIDRs to
+ * joining machines, approves their serving certificates, and deletes the Nodes of machines that leave.
+ */
+export function startMachineController(
+  { identity, routes, apiNames, isLeader, report }: MachineControllerConfig,
+  deps: ControllerDeps,
+): Component & { readonly wake: () => void } {
+  const { client, timers, log } = deps;
+  const nodes = createInformer<Node & KubeObject>(client, nodeResource, {}, deps);
+  const requests = createInformer<CertificateSigningRequest & KubeObject>(client, certificateSigningRequests, {}, deps);
+  let open = new Map<string, Neighbour>();
+  /** Null: whatever an earlier run has left. */
+  let admitted: string | null = null;
+  let timer: Timer | null = null;
+  let working: Promise<void> = Promise.resolve();
+  let isStopped = false;
+
+  async function settle(): Promise<void> {
+    const { assignments, leaving, neighbours } = planMachines(nodes.list(), identity);
+    const failures: unknown[] = [];
+    // A Node or a request that cannot be handled must not keep the others waiting.
+    const confined = (work: Promise<unknown>) => work.catch((error) => void failures.push(error));
+    if (isLeader?.()) {
+      for (const assignment of assignments) await confined(assign(assignment));
+      for (const node of leaving) {
+        await confined(client.delete(nodeResource, node).then(() => log.info("a machine has left", { node })));
+      }
+      for (const request of requests.list()) await confined(judge(request));
+    }
+    await connect(neighbours, confined);
+    if (failures.length > 0) throw failures[0];
+  }
+
+  async function assign({ node, podCidr }: MachinePlan["assignments"][number]): Promise<void> {
+    await client.patch(nodeResource, { name: node }, "merge", { spec: { podCIDR: podCidr, podCIDRs: [podCidr] } });
+    log.info("a machine joins", { node, podCidr });
+  }
+
+  async function connect(
+    neighbours: readonly Neighbour[],
+    confined: (work: Promise<unknown>) => Promise<unknown>,
+  ): Promise<void> {
+    const wanted = new Map(neighbours.map((each) => [`${each.podCidr} ${each.machine}`, each]));
+    const peers = [...new Set(neighbours.flatMap(({ machine, podCidr }) => [`${machine}/32`, podCidr]))];
+    if (peers.join() !== admitted) await routes.admit(peers);
+    admitted = peers.join();
+    for (const [key, neighbour] of open) if (!wanted.has(key)) await confined(routes.close(neighbour));
+    open = wanted;
+    const problems: string[] = [];
+    const joinedFrom = nodes.get(identity.joinedAs ?? "")?.metadata?.annotations?.[machineAnnotation];
+    for (const neighbour of neighbours) {
+      const problem = await routes.open(neighbour, joinedFrom)
+        .catch((error) => `pods of ${neighbour.node} are unreachable: ${errorMessage(error)}`);
+      if (problem !== null) problems.push(problem);
+    }
+    const count = `${neighbours.length} node${neighbours.length === 1 ? "" : "s"} elsewhere`;
+    report([count, ...problems].join("; "));
+  }
+
+  /** Upstream leaves it to people whether a kubelet may serve under a name. Here its address says: we have given it. */
+  async function judge(request: Readonly<CertificateSigningRequest & KubeObject>): Promise<void> {
+    const { spec, status, metadata } = request;
+    if (spec.signerName !== "kubernetes.io/kubelet-serving" || (status?.conditions ?? []).length > 0) return;
+    const username = spec.username ?? "";
+    const pem = fromUtf8(decodeBase64(spec.request) ?? new Uint8Array(0));
+    const asked = await deps.certificates.readRequest(pem).catch(() => null);
+    const node = nodes.get(username.replace(/^system:node:/, ""));
+    if (asked === null || !mayServeAs(node, { ...asked, username })) return;
+    if (node === undefined || !hasOwnRange(node, nodes.list(), identity.podPrefix)) return;
+    if ([...asked.dnsNames, ...asked.ipAddresses].some((name) => apiNames.includes(name))) return;
+    const message = "The names are those of the node that asks.";
+    const approved = { type: "Approved", status: "True", reason: "OwnNames", message };
+    const target = { name: metadata?.name ?? "", subresource: "approval" };
+    await client.patch(certificateSigningRequests, target, "merge", { status: { conditions: [approved] } });
+  }
+
+  /** One after the other; changes that come meanwhile are seen by the next. */
+  function wake(afterMs = 0): void {
+    if (isStopped) return;
+    timer?.cancel();
+    timer = timers.schedule(afterMs, () => {
+      working = working.then(settle).then(() => wake(renewMs), (error) => {
+        log.warn("cannot reconcile the cluster's machines, retrying", { error: String(error) });
+        wake(retryMs);
+      });
+    });
+  }
+
+  function changed(): void {
+    if (nodes.hasSynced) wake();
+  }
+
+  async function start(): Promise<void> {
+    const updated = (old: Readonly<Node>, now: Readonly<Node>) => isOfInterest(old, now) && changed();
+    nodes.subscribe({ added: changed, updated, deleted: changed });
+    nodes.start();
+    if (isLeader !== undefined) {
+      requests.subscribe({ added: changed });
+      requests.start();
+      await requests.synced;
+    }
+    await nodes.synced;
+    wake();
+  }
+
+  return {
+    ready: start(),
+    wake: changed,
+    async stop() {
+      isStopped = true;
+      timer?.cancel();
+      nodes.stop();
+      requests.stop();
+      await working;
+    },
+  };
+}
+
+/** Heartbeats come every few seconds, from every node. */
+function isOfInterest(old: Readonly<Node>, now: Readonly<Node>): boolean {
+  const [before, after] = [old, now].map(({ metadata, spec }) =>
+    JSON.stringify([metadata?.annotations, spec?.podCIDR])
+  );
+  return before !== after;
+}

@@ -1,0 +1,178 @@
+/** Keeps this machine's copy of the roster and of the cluster's settings current. */
+import { errorMessage } from "../../../base/errors.ts";
+import type { RestClient } from "../../../client/types.ts";
+import { Mutex } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { allowEmptyStart } from "../../../store/mod.ts";
+import { adminClient, adminTls } from "../../host/access/mod.ts";
+import { watermarkPath } from "../../host/store_client/mod.ts";
+import type { MachineControl } from "./control.ts";
+import {
+  type ClusterSettings,
+  type ClusterSpec,
+  isNewer,
+  isWorkerOnly,
+  otherMachines,
+  ownMachine,
+  serverOf,
+  storeMembers,
+  storeName,
+  withAddressChanges,
+  withMachine,
+  withSettings,
+} from "../../model/mod.ts";
+import { ownVersions } from "../../host/supervisor/mod.ts";
+import { isPublishing, publishAddress } from "./readdress.ts";
+import { changeRoster, directClient, type Published, readRoster } from "./roster_object.ts";
+
+const controlPlanePeriodMs = 1_000;
+const workerPeriodMs = 2_000;
+const responseMs = 2_000;
+
+/** The spec after it has taken over what the cluster publishes, unless that is no news. */
+export function withRoster(spec: ClusterSpec, { roster, settings }: Published): ClusterSpec {
+  if (spec.isRemoved || settings.clusterId !== spec.clusterId || !isNewer(roster, spec.roster)) return spec;
+  const state = ownMachine({ ...spec, roster })?.state;
+  const isOut = state === undefined || (state === "leaving" && roster.epoch !== spec.roster?.epoch);
+  // A removed machine keeps its last roster and its store id: its data can still be recovered.
+  if (spec.machineId !== undefined && isOut) return { ...spec, isRemoved: true };
+  return { ...withSettings(spec, settings), version: 2, ...withAddressChanges(roster, spec) };
+}
+
+/** Gives the members that `after` adds on this machine their certificates, and lets them begin without a log. */
+export async function prepareMembers(control: MachineControl, known: readonly number[], after: ClusterSpec) {
+  const added = storeMembers(after).filter((number) => !known.includes(number));
+  if (added.length > 0) await control.issueCertificates(after);
+  for (const number of added) {
+    await allowEmptyStart(control.platform.disk, watermarkPath(control.directory, after, storeName(number)));
+  }
+}
+
+/** Writes what the cluster publishes into the spec. @returns whether that was news */
+export async function adoptRoster(control: MachineControl, published: Published): Promise<boolean> {
+  const before = await control.readSpec();
+  const after = withRoster(before, published);
+  if (after === before) return false;
+  await prepareMembers(control, storeMembers(before), after);
+  await control.changeSpec((spec) => withRoster(spec, published));
+  return true;
+}
+
+/** Changes settings of a running cluster, on all its machines if it has a roster. */
+export async function changeSettings(
+  control: MachineControl,
+  change: (settings: ClusterSettings) => Partial<ClusterSettings>,
+): Promise<void> {
+  const spec = await control.readSpec();
+  if (spec.roster === undefined) return void await control.changeSpec((now) => ({ ...now, ...change(now) }));
+  const client = adminClient(spec, control.platform);
+  await adoptRoster(
+    control,
+    await changeRoster(client, ({ settings }) => ({ settings: { ...settings, ...change(settings) } })),
+  );
+}
+
+/** Where this machine can ask for the roster: `ADDRESS:PORT` of each control-plane machine that it knows. */
+export function serversOf({ roster, joined }: ClusterSpec): string[] {
+  return roster?.machines.map(serverOf) ?? (joined === undefined ? [] : [joined.server]);
+}
+
+/**
+ * Returns the roster that a machine publishes, if that lists the machine itself: a store that was restored elsewhere
+ * may hold a roster of others.
+ */
+export async function rosterAt(server: string, client: RestClient): Promise<Published | null> {
+  const published = await readRoster(client);
+  return published?.roster.machines.some((each) => serverOf(each) === server) ? published : null;
+}
+
+function clientOf(server: string, spec: ClusterSpec, platform: Platform): RestClient & Disposable {
+  return directClient([server], { tls: adminTls(spec), requestTimeoutMs: responseMs }, platform);
+}
+
+/** Asks each of the other machines once, and adopts the newest roster. @returns whether any responded */
+export async function refreshRoster(control: MachineControl): Promise<boolean> {
+  const spec = await control.readSpec();
+  const responses = await Promise.all(
+    otherMachines(spec).map(serverOf).map(async (server) => {
+      using client = clientOf(server, spec, control.platform);
+      return await rosterAt(server, client).catch(() => null);
+    }),
+  );
+  for (const published of responses) if (published !== null) await adoptRoster(control, published);
+  return responses.some((published) => published !== null);
+}
+
+/**
+ * Asks every control-plane machine in turn, and not just one apiserver: after a `recover`, the machines that were left
+ * behind may have a quorum and an old roster of their own.
+ */
+export async function followRoster(control: MachineControl, stopped: AbortSignal): Promise<void> {
+  const { platform } = control;
+  const clients = new Map<string, RestClient & Disposable>();
+  const asking = new Set<string>();
+  const changes = new Mutex();
+  // An earlier process may have ended between writing the spec and telling the supervisor.
+  let isReloadDue = true;
+
+  async function follow(server: string, client: RestClient): Promise<void> {
+    const published = await rosterAt(server, client).catch(() => null);
+    if (published === null) return;
+    await changes.run(async () => {
+      if (await adoptRoster(control, published)) isReloadDue = true;
+      if (!isReloadDue) return;
+      await control.reload();
+      await replaceOldBalancer(control);
+      await publishVersion(await control.readSpec(), client);
+      isReloadDue = false;
+    });
+  }
+
+  let followKeys: ((client: RestClient) => Promise<void>) | undefined;
+  let publishing: Promise<void> | null = null;
+
+  /** Does what the cluster waits for from this machine: it publishes a new address, and takes over new keys. */
+  async function publishOwnState(spec: ClusterSpec): Promise<void> {
+    const needsKeys = spec.machineId !== undefined &&
+      ownMachine(spec)?.keyGeneration !== spec.encryptionKeys?.generation;
+    if (!needsKeys && !isPublishing(spec)) return;
+    using client = directClient(serversOf(spec), { tls: adminTls(spec), requestTimeoutMs: responseMs }, platform);
+    await publishAddress(control, client);
+    // Loaded when needed: few clusters ever rotate a key.
+    if (needsKeys) await (followKeys ??= (await import("./key_distribution.ts")).keyFollower(control))(client);
+  }
+
+  while (!stopped.aborted) {
+    const spec = await control.readSpec();
+    const servers = serversOf(spec);
+    publishing ??= publishOwnState(spec)
+      .catch((error) => platform.log.warn("cannot publish this machine's state", { error: errorMessage(error) }))
+      .finally(() => publishing = null);
+    for (const [server, client] of clients) {
+      if (!servers.includes(server) && clients.delete(server)) client[Symbol.dispose]();
+    }
+    for (const server of servers.filter((each) => !asking.has(each))) {
+      const client = clients.get(server) ?? clientOf(server, spec, platform);
+      clients.set(server, client);
+      asking.add(server);
+      follow(server, client)
+        .catch((error) => platform.log.warn("cannot follow the roster", { error: errorMessage(error) }))
+        .finally(() => asking.delete(server));
+    }
+    await platform.timers.sleep(isWorkerOnly(spec) ? workerPeriodMs : controlPlanePeriodMs, stopped).catch(() => {});
+  }
+}
+
+/** A worker's balancer that an upgrade has left running may be of a version that knows only the first machine. */
+async function replaceOldBalancer(control: MachineControl): Promise<void> {
+  if (!isWorkerOnly(await control.readSpec())) return;
+  const balancer = (await control.status()).components.find(({ kind }) => kind === "balancer");
+  if (balancer?.inherited) await control.replace(balancer.name);
+}
+
+async function publishVersion(spec: ClusterSpec, client: RestClient): Promise<void> {
+  const own = ownMachine(spec);
+  const version = ownVersions.sauropod;
+  if (own === undefined || own.version === version) return;
+  await changeRoster(client, ({ roster }) => ({ roster: withMachine(roster, own.id, { version }) }));
+}

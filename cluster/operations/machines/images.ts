@@ -1,0 +1,114 @@
+/** Images that were built or loaded on one machine, for the kubelets of the others. */
+import type { Node } from "../../../api/gen/types.ts";
+import { nodes } from "../../../api/resources.ts";
+import { fullName, fullRepository, parseImage } from "../../../base/image_name.ts";
+import { record, whole } from "../../../base/json.ts";
+import type { RestClient } from "../../../client/types.ts";
+import type { ImageStore, StoredImage } from "../../../containers/mod.ts";
+import type { CopyImage } from "../../../kubelet/mod.ts";
+import { abortAfter } from "../../../platform/async/mod.ts";
+import type { HttpClient, Timers } from "../../../platform/mod.ts";
+import { imageOrigins, type ImageSources } from "./node_origins.ts";
+
+/** With `?name=IMAGE` it says the image's ID and when it was stored; with `&archive` too, it sends the image. */
+export const imagesPath = "/machine/images";
+
+/** How long another machine may take to say whether it has an image, and how long a transfer may stall. */
+const lookupMs = 3_000;
+const stallMs = 30_000;
+
+/** Null for an image from a registry too: to pass that on would bypass the registry's access control. */
+async function findLocalImage(images: Pick<ImageStore, "find">, reference: string): Promise<StoredImage | null> {
+  const parsed = parseImage(reference);
+  if (parsed === null) return null;
+  const image = await images.find(fullName(parsed));
+  return image?.names.some((name) => name.startsWith(`${fullRepository(parsed)}@`)) ? null : image;
+}
+
+export async function serveImages(
+  images: Pick<ImageStore, "find" | "save">,
+  query: URLSearchParams,
+): Promise<Response> {
+  const parsed = parseImage(query.get("name") ?? "");
+  const image = parsed === null ? null : await findLocalImage(images, fullName(parsed));
+  if (parsed === null || image === null) return new Response(null, { status: 404 });
+  if (!query.has("archive")) return Response.json({ id: image.id, createdAtMs: image.createdAtMs });
+  return new Response(await images.save([fullName(parsed)]));
+}
+
+export interface ImageCopierParts {
+  readonly images: Pick<ImageStore, "find" | "load">;
+  readonly client: Pick<RestClient, "list">;
+  /** Opens a client with this node's certificate. */
+  readonly connect: () => HttpClient;
+  readonly timers: Timers;
+  readonly sources: () => ImageSources;
+}
+
+interface Offer {
+  readonly id: string;
+  readonly createdAtMs: number;
+  /** Absent: it is this machine's own. */
+  readonly url?: string;
+}
+
+export function createImageCopier({ images, client, connect, timers, sources }: ImageCopierParts): CopyImage {
+  const running = new Map<string, Promise<boolean>>();
+
+  async function lookUp(http: HttpClient, url: string): Promise<Offer[]> {
+    using deadline = abortAfter(timers, lookupMs);
+    const response = await http.fetch(url, { signal: deadline.signal });
+    if (!response.ok) {
+      await response.body?.cancel();
+      return [];
+    }
+    const { id, createdAtMs } = record(await response.json());
+    return [{ url, id: String(id), createdAtMs: whole(createdAtMs) }];
+  }
+
+  async function* download(http: HttpClient, url: string): AsyncGenerator<Uint8Array> {
+    const stalled = new AbortController();
+    const watch = () => timers.schedule(stallMs, () => stalled.abort(new Error(`${url} has stopped sending`)));
+    let timer = watch();
+    try {
+      const response = await http.fetch(`${url}&archive`, { signal: stalled.signal });
+      if (!response.ok) throw new Error(`${url} responded with ${response.status}`);
+      for await (const chunk of response.body ?? []) {
+        timer.cancel();
+        yield chunk;
+        timer = watch();
+      }
+    } finally {
+      timer.cancel();
+    }
+  }
+
+  async function copy(name: string, from: Parameters<CopyImage>[1]): Promise<boolean> {
+    // Nodes may list each other only once a machine has joined.
+    const all = await client.list<Node>(nodes).then(({ items }) => items, () => []);
+    const urls = imageOrigins(all, from, sources())
+      .map((origin) => `${origin}${imagesPath}?${new URLSearchParams({ name })}`);
+    const own = await findLocalImage(images, name);
+    if (urls.length === 0) return own !== null;
+    // A worker must not replace what this machine has pulled from a registry.
+    if (own === null && from === "workers" && await images.find(name) !== null) return false;
+    const http = connect();
+    try {
+      const offers = await Promise.all(urls.map((url) => lookUp(http, url).catch(() => [])));
+      const [newest]: Offer[] = [own ?? [], ...offers].flat().sort((a, b) => b.createdAtMs - a.createdAtMs);
+      if (newest?.url !== undefined && newest.id !== own?.id) {
+        await images.load(ReadableStream.from(download(http, newest.url)), { name });
+      }
+      return newest !== undefined;
+    } finally {
+      http.close();
+    }
+  }
+
+  return (reference, from) => {
+    const parsed = parseImage(reference);
+    if (parsed === null || parsed.digest !== "") return Promise.resolve(false);
+    const key = `${from} ${fullName(parsed)}`;
+    return running.getOrInsertComputed(key, () => copy(fullName(parsed), from).finally(() => running.delete(key)));
+  };
+}

@@ -1,0 +1,222 @@
+import type { ConfigMap } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { configMaps } from "../../../api/resources.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { ApiError } from "../../../client/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
+import { callHttps } from "../../../platform/deno/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { chooseRuntime, type RuntimeChoice } from "../../host/runtime/mod.ts";
+import { unseal, writeConfiguration } from "./key_distribution.ts";
+import { failedError, notReadyError, usageError, writeTextAtomic } from "../../system/mod.ts";
+import { type Claims, layout, writeSpec } from "../../directory/mod.ts";
+import {
+  claimGivenSlice,
+  isFree,
+  overlap,
+  pickPort,
+  readUsedCidrs,
+  whyNotHoldable,
+  withBestProxyMode,
+} from "../../host/network/mod.ts";
+import { clusterCidr, type ClusterSpec } from "../../model/mod.ts";
+import type { MachineControl } from "./control.ts";
+import { type Candidate, enterRoster, issueAdmin, requireAdmissible, withdraw } from "./control_plane_join.ts";
+import { discoverAuthority, type JoinTarget, requireClockWithin, unknownToken } from "./discovery.ts";
+import { prepareMembers, rosterAt, withRoster } from "./follower.ts";
+import { directClient, type Published } from "./roster_object.ts";
+import { fetchKeys, installKeys } from "./shared_keys.ts";
+import { announceLeaving, awaitRange, makeNode, requireFreeName, workerNumberOf } from "./node.ts";
+import { tokenText } from "./token.ts";
+import { joinConfig, joinedSpec, type SharedSpec } from "./join_objects.ts";
+
+export interface JoinRequest extends JoinTarget {
+  /** The cluster's name on this machine. */
+  readonly name: string;
+  readonly nodeName: string;
+  /** With it, the machine also gets a control plane. */
+  readonly certificateKey?: string | undefined;
+}
+
+/** Control planes issue certificates and tokens for each other, and compare deadlines. */
+const controlPlaneSkewMs = 60_000;
+/** Certificates of earlier versions are backdated by this much. */
+const workerSkewMs = 300_000;
+
+/**
+ * Makes this machine a worker's: certificates by request, a range for its pods, and a directory from which the worker's
+ * processes are started like any cluster's. With a certificate key it also gets the cluster's keys, and a place in the
+ * roster. @throws {CliError}
+ */
+export async function provisionJoined(
+  request: JoinRequest,
+  claims: Claims,
+  waitMs: number,
+  control: MachineControl,
+): Promise<ClusterSpec> {
+  const { platform } = control;
+  const { name, nodeName, server, token, certificateKey } = request;
+  checkNodeName(nodeName);
+  const { hasNftables } = await requireIsolation();
+  const discovered = await discoverAuthority(request, { ...platform, callHttps });
+  const { ca } = discovered;
+  if (certificateKey !== undefined) requireClockWithin(controlPlaneSkewMs, discovered);
+  using guest = directClient([server], { tls: { ca }, token: tokenText(token) }, platform);
+  const shared = await readSharedSpec(guest, request).catch((error) => {
+    requireClockWithin(workerSkewMs, discovered);
+    throw error;
+  });
+  requireFixedAddress(server, shared);
+  const keys = certificateKey === undefined ? null : await fetchKeys(guest, token, certificateKey);
+  // A cluster of an earlier version does not let the token read it.
+  let published = await rosterAt(server, guest).catch((error) =>
+    error instanceof ApiError && error.code === 403 ? null : Promise.reject(error)
+  );
+  const address = await ownAddress(server);
+  const candidate = { name: nodeName, address };
+  if (keys === null) requireNoControlPlane(published, nodeName);
+  else if (published === null) throw notReadyError(`The machine at ${server} is not in its cluster's list of machines`);
+  else await requireAdmissible(published.roster, candidate, platform);
+  if (keys !== null) requireHoldable(published?.settings.virtualIp, server, address);
+  await requireFreeName(guest, nodeName);
+
+  const directory = await claims.directory();
+  const wanted = [clusterCidr(shared), ...shared.serviceCidr === undefined ? [] : [shared.serviceCidr]];
+  const other = (await readUsedCidrs()).find((used) => wanted.some((each) => overlap(each, used))) ?? null;
+  claims.hold(await claimGivenSlice(name, shared.slice, () => other, wanted.join(" and ")));
+  await Deno.mkdir(`${directory}/${layout.pki}`, { mode: 0o700 });
+  await using onFailure = new AsyncDisposableStack();
+  const port = keys === null ? pickPort(undefined) : apiPortLike(server, address);
+  let controlPlane: Partial<ClusterSpec> = {};
+  if (keys !== null) {
+    await installKeys(directory, keys);
+    const admin = directClient([server], { tls: { ca, ...await issueAdmin(keys) } }, platform);
+    const machineId = platform.random.uuid().slice(0, 13);
+    onFailure.defer(() => withdraw(admin, machineId).then(() => {}, () => {}));
+    published = await enterRoster(
+      admin,
+      { ...candidate, id: machineId, apiPort: port },
+      { ...discovered, waitMs },
+      platform,
+    );
+    // The key may have been rotated since the token was created.
+    const rotated = await unseal(directory, published.settings);
+    if (rotated !== null) await writeConfiguration(directory, rotated);
+    const { schedulerProfiles } = keys;
+    controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
+  }
+  const number = await registerNode({ ...candidate, server, ca, directory }, guest, platform);
+  const own = {
+    ...joinedSpec(shared, { name, port, joined: { node: nodeName, number, server, address } }),
+    ...controlPlane,
+  };
+  const spec = published === null ? own : withRoster(own, published);
+  await prepareMembers(control, [], spec);
+  await writeSpec(directory, spec);
+  onFailure.move(); // From here on, removing the directory tells the cluster.
+  return await withBestProxyMode(spec, hasNftables);
+}
+
+/** Creates the Node, and gets its certificates. @returns the worker's number */
+async function registerNode(
+  { name: node, address, server, ca, directory }: Candidate & Record<"server" | "ca" | "directory", string>,
+  guest: RestClient,
+  platform: Platform,
+): Promise<number> {
+  const write = (file: string, text: string) => writeTextAtomic(`${directory}/${layout.pki}/${file}`, text);
+  // Loaded here: no other verb needs to ask for certificates.
+  const { requestCertificate } = await import("./certificates.ts");
+  const own = await requestCertificate(guest, { node, purpose: "client" }, platform);
+  // The machine's proxy uses the node's identity.
+  for (const file of [node, "proxy"]) {
+    await write(`${file}.crt`, own.cert);
+    await write(`${file}.key`, own.key);
+  }
+  await write("ca.crt", ca);
+  using client = directClient([server], { tls: { ca, ...own } }, platform);
+  await makeNode(client, { name: node, address }, platform.timers);
+  try {
+    const podCidr = await awaitRange(client, node, platform);
+    const addresses = [podCidr.replace(/0\/24$/, "1")];
+    const serving = await requestCertificate(client, { node, purpose: "server", addresses }, platform);
+    await write(`${node}-serving.crt`, serving.cert);
+    await write(`${node}-serving.key`, serving.key);
+    return workerNumberOf(podCidr);
+  } catch (error) {
+    // Else the next try would find its own name taken.
+    await announceLeaving(client, { name: node, address }).catch(() => {});
+    throw error;
+  }
+}
+
+/** The same port on every machine, where that is free, so that one name or address can lead to any of them. */
+function apiPortLike(server: string, address: string): number {
+  return freePortOf(server, address) ?? pickPort(undefined);
+}
+
+function freePortOf(server: string, address: string): number | null {
+  const port = Number(server.split(":")[1]);
+  return isFree(address, port) && isFree("127.0.0.1", port) ? port : null;
+}
+
+/** Routes to the first machine's pods would follow the virtual IP, and a roster counts only from a machine that it lists. */
+function requireFixedAddress(server: string, { virtualIp }: SharedSpec): void {
+  if (server.split(":")[0] !== virtualIp) return;
+  throw usageError(`${virtualIp} is the cluster's virtual IP, and a machine joins at another machine's own address`, {
+    hint: "deno task cluster token create, on a control-plane machine, prints the whole command",
+  });
+}
+
+/** Any control-plane machine may come to hold the virtual IP. */
+function requireHoldable(virtualIp: string | undefined, server: string, address: string): void {
+  if (virtualIp === undefined) return;
+  const reason = whyNotHoldable(virtualIp, address) ??
+    (freePortOf(server, address) === null ? `the port of ${server} is in use here` : null);
+  if (reason === null) return;
+  throw failedError(`This machine cannot hold the cluster's virtual IP ${virtualIp}: ${reason}`, {
+    hint: "it can join as a worker, without --control-plane",
+  });
+}
+
+/** The Node of a control-plane machine that is down is not Ready, and yet its name is not free. */
+function requireNoControlPlane(published: Published | null, name: string): void {
+  if (!published?.roster.machines.some((each) => each.name === name && !each.isFirst)) return;
+  throw failedError(`The cluster has a control-plane machine ${name} already`, {
+    hint: "choose another name with --node-name",
+  });
+}
+
+function checkNodeName(name: string): void {
+  if (/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/.test(name)) return;
+  throw usageError(`Invalid node name "${name}": use lower-case letters, digits, dashes and dots`, {
+    hint: "choose one with --node-name",
+  });
+}
+
+async function requireIsolation(): Promise<RuntimeChoice> {
+  const choice = await chooseRuntime("container");
+  const { obstacles, isRootless } = choice;
+  if (obstacles.length > 0) throw failedError(`Containers cannot be isolated here. ${obstacles.join(". ")}`);
+  if (isRootless) {
+    throw failedError("Only root can set up a pod network that other machines can reach", { hint: "use sudo" });
+  }
+  return choice;
+}
+
+async function readSharedSpec(guest: RestClient, { server, token }: JoinRequest): Promise<SharedSpec> {
+  try {
+    const { data } = await guest.get<ConfigMap & KubeObject>(configMaps, joinConfig.name, joinConfig.namespace);
+    return JSON.parse(data?.["cluster"] ?? ""); // written by the same program on the cluster's machine
+  } catch (cause) {
+    if (cause instanceof ApiError && cause.code === 401) throw unknownToken(token);
+    const hint = "there, deno task cluster token create prepares it";
+    throw failedError(`The cluster at ${server} does not say how to join it`, { hint, cause });
+  }
+}
+
+/** Returns the local address from which this machine reaches the cluster. */
+async function ownAddress(server: string): Promise<string> {
+  const [hostname = "", port = ""] = server.split(":");
+  using connection = await Deno.connect({ hostname, port: Number(port) });
+  return (connection.localAddr as Deno.NetAddr).hostname; // a TCP connection's address
+}

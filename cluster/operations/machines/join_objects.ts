@@ -1,0 +1,96 @@
+import type { KubeObject } from "../../../api/meta.ts";
+import {
+  clusterRoleBindings,
+  clusterRoles,
+  configMaps,
+  type ResourceInfo,
+  roleBindings,
+  roles,
+} from "../../../api/resources.ts";
+import { type ClusterSettings, type ClusterSpec, settingsOf } from "../../model/mod.ts";
+import { rosterConfig } from "./roster_object.ts";
+import { joinerGroup } from "./token.ts";
+
+/**
+ * These objects let machines join with a token: kubeadm's, under kubeadm's names, and one with this cluster's settings.
+ * @see kubernetes cmd/kubeadm/app/phases/bootstraptoken
+ */
+
+/** Read by whoever knows no authority yet. */
+export const clusterInfo = { namespace: "kube-public", name: "cluster-info" } as const;
+export const clusterInfoPath = `/api/v1/namespaces/${clusterInfo.namespace}/configmaps/${clusterInfo.name}`;
+/** Read with a token. */
+export const joinConfig = { namespace: "kube-system", name: "sauropod-join" } as const;
+const nodesGroup = "system:nodes";
+
+/** The settings that a joining machine receives. The rest of its spec is its own. */
+export type SharedSpec = ClusterSettings & Pick<ClusterSpec, "controlPlanes">;
+
+export function sharedSpec(spec: SharedSpec): SharedSpec {
+  // Earlier versions join by this too, and know no `network` profile. The roster's settings have it.
+  const timers = spec.timers === "network" ? "fast" : spec.timers;
+  return { addOns: [], ...settingsOf(spec), timers, controlPlanes: spec.controlPlanes };
+}
+
+/** The spec of a machine that has joined. */
+export function joinedSpec(
+  shared: SharedSpec,
+  own: Required<Pick<ClusterSpec, "name" | "port" | "joined">>,
+): ClusterSpec {
+  return { version: 1, ...sharedSpec(shared), workers: 1, hollowNodes: 0, runtime: "container", ...own };
+}
+
+/** @param kubeconfig of the cluster's address and authority, without a user */
+export function joinObjects(kubeconfig: string, shared: SharedSpec): (readonly [ResourceInfo, KubeObject])[] {
+  const reader = (name: string, { namespace, name: configMap }: { namespace: string; name: string }) => ({
+    metadata: { name, namespace },
+    rules: [{ apiGroups: [""], resources: ["configmaps"], resourceNames: [configMap], verbs: ["get"] }],
+  });
+  const discovery = "kubeadm:bootstrap-signer-clusterinfo";
+  const config = "sauropod:join";
+  const machines = "sauropod:read-machines";
+  const getNodes = "kubeadm:get-nodes";
+  const signing = "system:certificates.k8s.io:certificatesigningrequests";
+  return [
+    [configMaps, { metadata: { ...clusterInfo }, data: { kubeconfig } }],
+    [configMaps, { metadata: { ...joinConfig }, data: { cluster: JSON.stringify(shared) } }],
+    [roles, reader(discovery, clusterInfo)],
+    [roleBindings, binding(discovery, "Role", discovery, ["User", "system:anonymous"], clusterInfo.namespace)],
+    [roles, reader(config, joinConfig)],
+    [roleBindings, binding(config, "Role", config, ["Group", joinerGroup], joinConfig.namespace)],
+    [roles, reader(machines, rosterConfig)],
+    ...[joinerGroup, nodesGroup].map((group, i) =>
+      [roleBindings, binding(`${machines}-${i}`, "Role", machines, ["Group", group], rosterConfig.namespace)] as const
+    ),
+    [clusterRoles, {
+      metadata: { name: getNodes },
+      rules: [{ apiGroups: [""], resources: ["nodes"], verbs: ["get"] }],
+    }],
+    [clusterRoleBindings, binding(getNodes, "ClusterRole", getNodes, ["Group", joinerGroup])],
+    ...([
+      ["kubeadm:kubelet-bootstrap", "system:node-bootstrapper", joinerGroup],
+      ["kubeadm:node-autoapprove-bootstrap", `${signing}:nodeclient`, joinerGroup],
+      ["kubeadm:node-autoapprove-certificate-rotation", `${signing}:selfnodeclient`, nodesGroup],
+      // Proxies of other machines have no identity but their node's.
+      ["sauropod:node-proxier", "system:node-proxier", nodesGroup],
+      ["sauropod:node-policies", "system:sauropod:proxy", nodesGroup],
+    ] as const).map(([name, role, group]) =>
+      [clusterRoleBindings, binding(name, "ClusterRole", role, ["Group", group])] as const
+    ),
+  ];
+}
+
+export function binding(
+  name: string,
+  kind: "Role" | "ClusterRole",
+  role: string,
+  [subjectKind, subject]: readonly ["User" | "Group", string],
+  namespace?: string,
+): KubeObject & Record<string, unknown> {
+  const apiGroup = "rbac.authorization.k8s.io";
+  return {
+    metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
+    roleRef: { apiGroup, kind, name: role },
+    subjects: [{ kind: subjectKind, apiGroup, name: subject }],
+  };
+}

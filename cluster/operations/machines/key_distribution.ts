@@ -1,0 +1,78 @@
+/**
+ * Brings a changed EncryptionConfiguration to every control-plane machine. It travels in the cluster's settings, encrypted with
+ * a key that is derived from the CA's, and each machine notes in the roster which generation its apiservers use.
+ */
+import { createHmac } from "node:crypto";
+import { textOfFile } from "../../../base/text_file.ts";
+import type { RestClient } from "../../../client/types.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import { layout } from "../../directory/mod.ts";
+import { notReadyError, writeTextAtomic } from "../../system/mod.ts";
+import type { MachineControl } from "./control.ts";
+import { changeRoster } from "./roster_object.ts";
+import { decryptKeys, encryptKeys } from "./shared_keys.ts";
+import { type ClusterSettings, type MachineRoster, type RosterMachine, withMachine } from "../../model/mod.ts";
+
+const restartMs = 120_000;
+
+async function sealingKey(directory: string): Promise<string> {
+  const caKey = await Deno.readTextFile(`${directory}/${layout.pki}/ca.key`);
+  return createHmac("sha256", caKey).update("encryption configuration").digest("hex");
+}
+
+export async function seal(directory: string, text: string): Promise<string> {
+  return await encryptKeys({ files: { [layout.encryption]: text } }, await sealingKey(directory));
+}
+
+/** The published configuration; null if the keys were never rotated. */
+export async function unseal(directory: string, { encryptionKeys }: ClusterSettings): Promise<string | null> {
+  if (encryptionKeys === undefined) return null;
+  return (await decryptKeys(encryptionKeys.sealed, await sealingKey(directory))).files[layout.encryption] ?? null;
+}
+
+export function readConfiguration(directory: string): Promise<string> {
+  return Deno.readFile(`${directory}/${layout.encryption}`).then(textOfFile);
+}
+
+export function writeConfiguration(directory: string, text: string): Promise<void> {
+  return writeTextAtomic(`${directory}/${layout.encryption}`, text, 0o600, true);
+}
+
+/** Writes the file, and restarts this machine's apiservers one at a time. */
+export async function applyConfiguration(control: MachineControl, text: string, waitMs: number): Promise<void> {
+  await writeConfiguration(control.directory, text);
+  for (const { name, kind } of (await control.status()).components) {
+    if (kind !== "apiserver" && kind !== "all-in-one") continue;
+    await control.replace(name);
+    const isReady = async () => (await control.status()).components.some((each) => each.name === name && each.ready);
+    if (await poll(control.platform, { timeoutMs: waitMs, intervalMs: 50 }, isReady)) continue;
+    throw notReadyError(`${name} has not become ready with the new keys`, { hint: `deno task cluster logs ${name}` });
+  }
+}
+
+/** The machines whose apiservers do not use the published keys yet, in the order in which they restart. */
+export function machinesBehind(roster: MachineRoster, { encryptionKeys }: ClusterSettings): RosterMachine[] {
+  const generation = encryptionKeys?.generation ?? 0;
+  return roster.machines.filter(({ state, keyGeneration = 0 }) => state !== "leaving" && keyGeneration !== generation);
+}
+
+/** Returns the step that a control-plane machine repeats to take over published keys when its turn has come. */
+export function keyFollower(control: MachineControl): (client: RestClient) => Promise<void> {
+  let applied: string | null = null;
+  return async (client) => {
+    const spec = await control.readSpec();
+    const [next] = spec.roster === undefined ? [] : machinesBehind(spec.roster, spec);
+    if (next === undefined || next.id !== spec.machineId) return;
+    const text = await unseal(control.directory, spec);
+    if (text !== null && text !== applied) {
+      const { readsWrites } = await import("../../host/apiserver/mod.ts");
+      if (!readsWrites(text, await readConfiguration(control.directory))) {
+        throw new Error(`${layout.encryption} writes with a key that the rotating machine lacks: copy that key there`);
+      }
+      await applyConfiguration(control, text, restartMs);
+      applied = text;
+    }
+    const keyGeneration = spec.encryptionKeys?.generation ?? 0;
+    await changeRoster(client, ({ roster }) => ({ roster: withMachine(roster, next.id, { keyGeneration }) }));
+  };
+}

@@ -1,0 +1,105 @@
+import type { Node } from "../../../api/gen/types.ts";
+import { nodes } from "../../../api/resources.ts";
+import { diskLabel, machineAnnotation } from "../../../api/volume_binding.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { isNotFound } from "../../../client/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { connectStore, type RemoteStoreConfig, type Store } from "../../../store/mod.ts";
+import { type ClusterSpec, type MachineRoster, type RosterMachine, storeName } from "../../model/mod.ts";
+import { planMembership, type Step } from "./membership_plan.ts";
+import { publishedRoster, type StoredRoster, writeRoster } from "./roster_object.ts";
+import { askMembers, closedPorts, membersUp } from "./survey.ts";
+
+export interface MembershipDeps {
+  readonly currentSpec: () => ClusterSpec;
+  readonly access: RemoteStoreConfig;
+  readonly client: RestClient;
+  readonly platform: Platform;
+}
+
+const periodMs = 500;
+
+/** Carries out `membership_plan.ts` until `leadership` ends. One machine of the cluster runs it at a time. */
+export async function runMembershipController(deps: MembershipDeps, leadership: AbortSignal): Promise<void> {
+  const { timers, log } = deps.platform;
+  const store = connectStore(deps.access, deps.platform);
+  let lastProblem = "";
+  while (!leadership.aborted) {
+    try {
+      if (await takeStep(store, deps, leadership)) continue;
+      lastProblem = "";
+    } catch (error) {
+      const problem = errorMessage(error);
+      if (problem !== lastProblem) log.warn("cannot change the store's members yet", { error: problem });
+      lastProblem = problem;
+    }
+    await timers.sleep(periodMs, leadership).catch(() => {});
+  }
+  store.close();
+}
+
+/** False if there is nothing to do. */
+async function takeStep(store: Store, deps: MembershipDeps, leadership: AbortSignal): Promise<boolean> {
+  // In this order, a learner that the roster does not list was dropped from it, and is not one that has just come.
+  const members = await store.membership.list();
+  const stored = await publishedRoster(deps.client, deps.currentSpec());
+  // The members above are then those of a store that `recover` has replaced.
+  if (stored.roster.epoch !== deps.currentSpec().roster?.epoch) return false;
+  const named = (isLearner: boolean) =>
+    new Set(members.filter((each) => each.isLearner === isLearner).map(({ id }) => id));
+  const plan = (up: ReadonlySet<string>) =>
+    planMembership(stored.roster, { voters: named(false), learners: named(true), up }, deps.platform.clock.now());
+  // Nearly always there is nothing to do even if all are up, and nobody needs to be asked.
+  const hoped = plan(new Set(members.map(({ id }) => id)));
+  const isSurveyNeeded = hoped.length > 0 && hoped[0]?.action !== "add";
+  const failures: unknown[] = [];
+  for (const step of isSurveyNeeded ? plan(await findUp(stored.roster, deps)) : hoped.slice(0, 1)) {
+    if (leadership.aborted) return false;
+    if (await perform(step, stored, store, deps).then(() => true, (error) => void failures.push(error))) return true;
+  }
+  if (failures.length > 0) throw failures[0];
+  return false;
+}
+
+async function findUp(roster: MachineRoster, { access, platform }: MembershipDeps): Promise<Set<string>> {
+  const up = membersUp(await askMembers(roster, access, platform));
+  for (const machine of roster.machines.filter(({ state }) => state === "joining")) {
+    const ids = machine.members.map(({ number }) => storeName(number)).filter((id) => up.has(id));
+    if (ids.length > 0 && (await closedPorts(machine, platform)).length > 0) ids.forEach((id) => up.delete(id));
+  }
+  return up;
+}
+
+async function perform(step: Step, stored: StoredRoster, store: Store, deps: MembershipDeps): Promise<void> {
+  const { client, platform: { log } } = deps;
+  switch (step.action) {
+    case "add":
+      await store.membership.add({ ...step.member, isLearner: true });
+      return log.info("added a learner", { member: step.member.id });
+    case "promote":
+    case "remove":
+      await store.membership[step.action](step.id);
+      return log.info(`${step.action}d a member`, { member: step.id });
+    case "write":
+      await writeRoster(client, stored, { roster: step.roster });
+      return log.info("changed the roster", { reason: step.reason });
+    case "forget": {
+      await deleteNodesOf(step.machine, client);
+      const machines = stored.roster.machines.filter(({ id }) => id !== step.machine.id);
+      await writeRoster(client, stored, { roster: { ...stored.roster, machines } });
+      return log.info("a machine has left", { machine: step.machine.name });
+    }
+  }
+}
+
+async function deleteNodesOf(machine: RosterMachine, client: RestClient): Promise<void> {
+  for (const { metadata } of (await client.list<Node>(nodes)).items) {
+    const name = metadata?.name ?? "";
+    const address = metadata?.annotations?.[machineAnnotation];
+    const isOwn = machine.isFirst
+      ? address === undefined && (metadata?.labels?.[diskLabel] === "" || /^(worker|hollow)-\d+$/.test(name))
+      : address === machine.address && name === machine.name;
+    if (isOwn) await client.delete(nodes, name).catch((error) => isNotFound(error) || Promise.reject(error));
+  }
+}

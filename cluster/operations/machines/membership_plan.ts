@@ -1,0 +1,137 @@
+/** Decides, without effects, how the store's membership follows the roster. Every step may be repeated or interrupted. */
+import {
+  type MachineRoster,
+  publishedMember,
+  type RosterMachine,
+  type RosterMember,
+  storeName,
+  withMachine,
+  withRetired,
+} from "../../model/mod.ts";
+
+/** The known state of the store's members, by name. */
+export interface StoreView {
+  readonly voters: ReadonlySet<string>;
+  readonly learners: ReadonlySet<string>;
+  /** The members that respond and know a leader. */
+  readonly up: ReadonlySet<string>;
+}
+
+export type Step =
+  | { readonly action: "add"; readonly member: ReturnType<typeof publishedMember> }
+  | { readonly action: "promote" | "remove"; readonly id: string }
+  | { readonly action: "write"; readonly roster: MachineRoster; readonly reason: string }
+  /** Deletes a machine's Nodes, and then its entry. */
+  | { readonly action: "forget"; readonly machine: RosterMachine };
+
+/** Two voting machines fail twice as often as one, so the others only learn until there are this many. */
+const votingMachinesMin = 3;
+/** A machine that leaves has this long to stop its kubelets before its Nodes are deleted. */
+const kubeletsStopMs = 3_000;
+
+interface Listed {
+  readonly id: string;
+  readonly machine: RosterMachine;
+  readonly member: RosterMember;
+  readonly stays: boolean;
+  readonly votes: boolean;
+  readonly learns: boolean;
+  readonly isUp: boolean;
+}
+
+function listMembers({ machines }: MachineRoster, { voters, learners, up }: StoreView): Listed[] {
+  return machines.flatMap((machine) =>
+    machine.members.map((member) => {
+      const id = storeName(member.number);
+      const stays = machine.state !== "leaving" && member.isRetired === undefined;
+      return { id, machine, member, stays, votes: voters.has(id), learns: learners.has(id), isUp: up.has(id) };
+    })
+  );
+}
+
+/** The steps that are possible now, the most urgent first. Take one, and plan again. @param now in ms since 1970 */
+export function planMembership(roster: MachineRoster, view: StoreView, now: number): Step[] {
+  const listed = listMembers(roster, view);
+  const staying = listed.filter(({ stays }) => stays);
+  const leaving = listed.filter(({ stays }) => !stays);
+  const hasVoter = staying.some(({ votes }) => votes);
+  const due = dueToVote(staying);
+  const strangers = [...view.learners].filter((learner) => !listed.some(({ id }) => id === learner));
+  const useless = leaving.filter(({ votes, learns, isUp }) => learns || (votes && !isUp && hasVoter));
+  // A working voter leaves last, when all that could take its place do vote.
+  const replaced = leaving.filter(({ votes, isUp, machine }) =>
+    votes && isUp && hasVoter && due.length === 0 && staying.every((each) => each.machine !== machine || each.votes)
+  );
+  return [
+    ...roster.machines.flatMap((machine) => machineSteps(roster, machine, listed, now)),
+    ...[...strangers, ...useless.map(({ id }) => id)].map((id): Step => ({ action: "remove", id })),
+    ...staying.filter(({ votes, learns }) => !votes && !learns)
+      .map(({ machine, member }): Step => ({ action: "add", member: publishedMember(machine, member) })),
+    ...due.map(({ id }): Step => ({ action: "promote", id })),
+    ...replaced.map(({ id }): Step => ({ action: "remove", id })),
+    ...(due.length === 0 ? retireSurplus(roster, staying) : []),
+  ];
+}
+
+function machineSteps(roster: MachineRoster, machine: RosterMachine, listed: readonly Listed[], now: number): Step[] {
+  const write = (reason: string, fields: Partial<RosterMachine>): Step[] => [
+    { action: "write", roster: withMachine(roster, machine.id, fields), reason: `${machine.name} ${reason}` },
+  ];
+  const own = listed.filter((each) => each.machine === machine);
+  const isLate = now >= (machine.deadline ?? 0);
+  if (machine.state === "joining" && isLate) return write("has not finished its join", { state: "leaving" });
+  if (machine.state === "joining" && !machine.isReachable && own.every(({ isUp, learns }) => isUp && learns)) {
+    return write("is reachable", { isReachable: true });
+  }
+  const members = own.filter(({ stays, votes, learns }) => stays || votes || learns).map(({ member }) => member);
+  if (members.length < own.length) return write("has one member less", { members, deadline: now + kubeletsStopMs });
+  return machine.state === "leaving" && own.length === 0 && isLate ? [{ action: "forget", machine }] : [];
+}
+
+function dueToVote(staying: readonly Listed[]): Listed[] {
+  const usable = staying.filter(({ isUp, machine }) => isUp && machine.state === "ready");
+  const learners = usable.filter(({ learns }) => learns);
+  const voting = machinesOf(staying.filter(({ votes }) => votes));
+  if (voting.size === 0) return learners.slice(0, 1);
+  if (machinesOf(usable).size >= votingMachinesMin) return learners;
+  // The successor of a member that is replaced.
+  return learners.filter(({ machine }) => voting.has(machine) || machine.members.some(({ isRetired }) => isRetired));
+}
+
+/** The first machine begins with several voters, whose loss would be that of the quorum. */
+function retireSurplus(roster: MachineRoster, staying: readonly Listed[]): Step[] {
+  const working = staying.filter(({ votes, isUp }) => votes && isUp);
+  if (machinesOf(working).size < votingMachinesMin) return [];
+  const surplus = staying.filter((each) => {
+    const kept = working.find(({ machine }) => machine === each.machine);
+    return kept !== undefined && kept !== each;
+  });
+  if (surplus.length === 0) return [];
+  const retired = withRetired(roster, surplus.map(({ member }) => member.number));
+  return [{ action: "write", roster: retired, reason: "each machine keeps one voter" }];
+}
+
+function machinesOf(members: readonly Listed[]): Set<RosterMachine> {
+  return new Set(members.map(({ machine }) => machine));
+}
+
+/** Why the store could not go on if this machine were taken out of it; null if it could. */
+export function whyIndispensable(roster: MachineRoster, view: StoreView, id: string): string | null {
+  const rest = listMembers(roster, view).filter(({ stays, machine }) =>
+    stays && machine.id !== id && machine.state === "ready"
+  );
+  const voters = rest.filter(({ votes }) => votes);
+  if (voters.length === 0) return rest.some(({ isUp }) => isUp) ? null : "no other machine with the data responds";
+  const silent = voters.filter(({ isUp }) => !isUp);
+  if (silent.length * 2 < voters.length) return null;
+  const names = [...machinesOf(silent)].map(({ name }) => name).join(", ");
+  return `the store would have no quorum, because there is no response from ${names}`;
+}
+
+/** The machines without any one of which a majority of the voters would still be up. */
+export function dispensableMachines(roster: MachineRoster, view: StoreView): RosterMachine[] {
+  const working = listMembers(roster, view).filter(({ votes, isUp }) => votes && isUp);
+  return roster.machines.filter((lost) =>
+    lost.state === "ready" && working.filter(({ machine }) => machine !== lost).length * 2 > view.voters.size
+  );
+}

@@ -1,0 +1,152 @@
+import assert from "node:assert/strict";
+import {
+  type MachineRoster,
+  recoveredRoster,
+  type RosterMachine,
+  withMachine,
+  withRetired,
+} from "../../model/roster.ts";
+import type { ClusterSpec } from "../../model/spec.ts";
+import { withRoster } from "./follower.ts";
+import { dispensableMachines, planMembership, whyIndispensable } from "./membership_plan.ts";
+import { decryptKeys, encryptKeys } from "./shared_keys.ts";
+
+function machine(name: string, numbers: number[], fields: Partial<RosterMachine> = {}): RosterMachine {
+  const members = numbers.map((number, i) => ({ number, port: 2390 + 2 * i }));
+  return {
+    id: name,
+    name,
+    address: name,
+    apiPort: 6443,
+    controlPlanes: [],
+    members,
+    state: "ready",
+    version: "1",
+    ...fields,
+  };
+}
+
+function rosterOf(...machines: RosterMachine[]): MachineRoster {
+  return { format: 1, epoch: 1, serial: 1, nextMember: 9, machines };
+}
+
+function viewOf(voters: number[], learners: number[] = [], down: number[] = []) {
+  const names = (numbers: number[]) => new Set(numbers.map((number) => `store-${number}`));
+  const up = names([0, 1, 2, 3, 4, 5].filter((number) => !down.includes(number)));
+  return { voters: names(voters), learners: names(learners), up };
+}
+
+/** Takes the first step until there is none, and checks after each that a majority of the voters is up. */
+function settle(roster: MachineRoster, view: ReturnType<typeof viewOf>): { steps: string[]; roster: MachineRoster } {
+  const steps: string[] = [];
+  for (let round = 0; round < 50; round++) {
+    const [step] = planMembership(roster, view, 1_000 * round);
+    if (step === undefined) continue;
+    if (step.action === "write") roster = step.roster;
+    else if (step.action === "forget") {
+      roster = { ...roster, machines: roster.machines.filter((each) => each !== step.machine) };
+      steps.push(`forget ${step.machine.name}`);
+    } else {
+      const id = step.action === "add" ? step.member.id : step.id;
+      view.voters.delete(id);
+      view.learners.delete(id);
+      if (step.action !== "remove") view[step.action === "add" ? "learners" : "voters"].add(id);
+      steps.push(`${step.action} ${id}`);
+    }
+    assert.ok(view.voters.intersection(view.up).size * 2 > view.voters.size, `No quorum after ${steps.join(", ")}`);
+  }
+  assert.deepEqual(planMembership(roster, view, 50_000), []);
+  return { steps, roster };
+}
+
+const [a, b, c] = [machine("a", [0, 1, 2]), machine("b", [3]), machine("c", [4])];
+const three = rosterOf(machine("a", [0]), b, c);
+
+Deno.test("planMembership() lets the second machine only learn, and gives each of three machines one voter", () => {
+  assert.deepEqual(settle(rosterOf(a, b), viewOf([0, 1, 2])).steps, ["add store-3"]);
+  const { steps, roster } = settle(rosterOf(a, b, c), viewOf([0, 1, 2], [3]));
+  assert.deepEqual(steps, ["add store-4", "promote store-3", "promote store-4", "remove store-1", "remove store-2"]);
+  assert.deepEqual(roster.machines.map(({ members }) => members.map(({ number }) => number)), [[0], [3], [4]]);
+});
+
+Deno.test("planMembership() promotes nobody while one of three machines is down, and keeps a voter that is up", () => {
+  assert.deepEqual(settle(rosterOf(a, b, c), viewOf([0, 1, 2], [3, 4], [3])).steps, []);
+  assert.deepEqual(settle(rosterOf(a, b, c), viewOf([0, 1, 2, 3, 4], [], [0])).steps, [
+    "remove store-0",
+    "remove store-2",
+  ]);
+});
+
+Deno.test("planMembership() never promotes a machine whose join has not finished, and drops it at its deadline", () => {
+  const { steps, roster } = settle(rosterOf(a, b, { ...c, state: "joining", deadline: 9_000 }), viewOf([0, 1, 2], [3]));
+  assert.deepEqual(steps, ["add store-4", "remove store-4", "forget c"]);
+  assert.deepEqual(roster.machines, [a, b]);
+});
+
+Deno.test("planMembership() hands the store over before the only voting machine leaves, and not to one that is down", () => {
+  const roster = rosterOf({ ...a, state: "leaving" }, b);
+  assert.deepEqual(settle(roster, viewOf([0, 1, 2], [3], [3])).steps, []);
+  const removals = [0, 1, 2].map((number) => `remove store-${number}`);
+  assert.deepEqual(settle(roster, viewOf([0, 1, 2], [3])).steps, ["promote store-3", ...removals, "forget a"]);
+});
+
+Deno.test("planMembership() replaces a member: one that is down goes first, one that works goes last", () => {
+  const roster = withRetired(rosterOf(machine("a", [0]), b, machine("c", [4, 5])), [4]);
+  assert.deepEqual(settle(roster, viewOf([0, 3, 4], [], [4])).steps, [
+    "remove store-4",
+    "add store-5",
+    "promote store-5",
+  ]);
+  assert.deepEqual(settle(roster, viewOf([0, 3, 4])).steps, ["add store-5", "promote store-5", "remove store-4"]);
+});
+
+Deno.test("planMembership() removes a learner that the roster does not list, and never such a voter", () => {
+  assert.deepEqual(settle(rosterOf(a), viewOf([0, 1, 2, 4], [3])).steps, ["remove store-3"]);
+});
+
+Deno.test("whyIndispensable() and dispensableMachines() count the voters that are up", () => {
+  assert.equal(whyIndispensable(three, viewOf([0, 3, 4]), "a"), null);
+  assert.equal(whyIndispensable(three, viewOf([0, 3, 4], [], [4]), "c"), null);
+  assert.match(whyIndispensable(three, viewOf([0, 3, 4], [], [4]), "a") ?? "", /no quorum.* from c$/);
+  assert.match(whyIndispensable(rosterOf(a), viewOf([0, 1, 2]), "a") ?? "", /no other machine/);
+  const names = (...args: Parameters<typeof dispensableMachines>) => dispensableMachines(...args).map(({ id }) => id);
+  assert.deepEqual(names(three, viewOf([0, 3, 4])), ["a", "b", "c"]);
+  assert.deepEqual(names(three, viewOf([0, 3, 4], [], [4])), ["c"]);
+  assert.deepEqual(names(rosterOf(a, b), viewOf([0, 1, 2], [3])), ["b"]);
+});
+
+Deno.test("withRoster() adopts only a newer roster of its own cluster, and notices that its machine is out", () => {
+  const settings = { clusterId: "x", slice: 64, timers: "network" } as const;
+  const own = {
+    version: 2,
+    name: "n",
+    controlPlanes: 1,
+    workers: 1,
+    hollowNodes: 0,
+    runtime: "container",
+    port: 1,
+  } as const;
+  const spec: ClusterSpec = { ...settings, ...own, machineId: "b", roster: three };
+  const next = { ...withMachine(three, "b", { state: "leaving" }), serial: 2 };
+  assert.equal(withRoster(spec, { roster: three, settings }), spec);
+  assert.equal(withRoster(spec, { roster: next, settings: { ...settings, clusterId: "y" } }), spec);
+  const published = { roster: next, settings: { ...settings, evictionHard: "x", port: 2 } };
+  assert.deepEqual(withRoster(spec, published), { ...spec, roster: next, evictionHard: "x" });
+  assert.equal(withRoster({ ...spec, evictionHard: "x" }, { roster: next, settings }).evictionHard, undefined);
+  for (const roster of [{ ...rosterOf(a, c), serial: 2 }, recoveredRoster(three, "a", 0)]) {
+    assert.deepEqual(withRoster(spec, { roster, settings: { ...settings, storeId: "new" } }), {
+      ...spec,
+      isRemoved: true,
+    });
+  }
+  const recovered = { ...spec, roster: recoveredRoster(three, "b", 0) };
+  assert.equal(withRoster(recovered, { roster: { ...three, serial: 99 }, settings }), recovered);
+});
+
+Deno.test("decryptKeys() gives back what encryptKeys() hid, and only for its key", async () => {
+  const keys = { files: { "pki/ca.key": "PRIVATE ü" } };
+  const encrypted = await encryptKeys(keys, "ab".repeat(32));
+  assert.doesNotMatch(atob(encrypted), /PRIVATE/);
+  assert.deepEqual(await decryptKeys(encrypted, "ab".repeat(32)), keys);
+  await assert.rejects(decryptKeys(encrypted, "ac".repeat(32)), /--certificate-key is not the one/);
+});

@@ -1,0 +1,116 @@
+import type { Node } from "../../../api/gen/types.ts";
+import { isIpv4 } from "../../../api/names.ts";
+import { leavingAnnotation } from "../../model/mod.ts";
+import { machineAnnotation } from "../../../api/volume_binding.ts";
+
+/** The identity of this machine within the cluster. */
+export interface MachineIdentity {
+  /** The first two bytes of every pod's address: `10.64`. */
+  readonly podPrefix: string;
+  /** At which other machines reach the one that the cluster was made on; null: it has left. */
+  readonly homeAddress: string | null;
+  /** The name of this machine's Node if it has joined; null if the cluster was created here. */
+  readonly joinedAs: string | null;
+}
+
+/** Another machine's pods, and the way to them. */
+export interface Neighbour {
+  readonly node: string;
+  /** `10.64.237.0/24` */
+  readonly podCidr: string;
+  readonly machine: string;
+}
+
+export interface MachinePlan {
+  /** Nodes that have no range yet, and which they are to have. */
+  readonly assignments: readonly { readonly node: string; readonly podCidr: string }[];
+  readonly leaving: readonly string[];
+  readonly neighbours: readonly Neighbour[];
+}
+
+/** Joined machines are numbered from here down, workers of the first machine from 1 up; beyond are ranges for tests. */
+export const highestNumber = 237;
+
+/** Derives from the Nodes which pod CIDRs to allocate, which Nodes to delete, and which routes are needed. */
+export function planMachines(
+  nodes: readonly Readonly<Node>[],
+  { podPrefix, homeAddress, joinedAs }: MachineIdentity,
+): MachinePlan {
+  const rangeOf = (number: number) => `${podPrefix}.${number}.0/24`;
+  const taken = new Set(nodes.map((node) => node.spec?.podCIDR ?? ""));
+  const owners = rangeOwners(nodes);
+  const assignments: { node: string; podCidr: string }[] = [];
+  const leaving: string[] = [];
+  const neighbours: Neighbour[] = [];
+  for (const { metadata, spec } of nodes) {
+    const node = metadata?.name ?? "";
+    const podCidr = spec?.podCIDR ?? "";
+    const joinedFrom = metadata?.annotations?.[machineAnnotation];
+    if (joinedFrom !== undefined && metadata?.annotations?.[leavingAnnotation] !== undefined) leaving.push(node);
+    else if (podCidr !== "") {
+      // Simulated nodes' pods have addresses that nobody dials. A worker may create its Node with any range, and a
+      // narrower one, or that of the Services, would draw others' traffic.
+      if (!isNodeRange(podCidr, podPrefix) || node === joinedAs || owners.get(podCidr) !== node) continue;
+      const machine = joinedFrom ?? (joinedAs === null ? null : homeAddress);
+      if (machine !== null && isMachineAddress(machine, podPrefix)) neighbours.push({ node, podCidr, machine });
+    } else if (joinedFrom !== undefined) {
+      const number = firstFree((each) => taken.has(rangeOf(each)));
+      if (number === null) continue;
+      taken.add(rangeOf(number));
+      assignments.push({ node, podCidr: rangeOf(number) });
+    }
+  }
+  return { assignments, leaving, neighbours };
+}
+
+function isNodeRange(podCidr: string, podPrefix: string): boolean {
+  const number = Number(podCidr.split(".")[2]);
+  return number >= 1 && number <= highestNumber && podCidr === `${podPrefix}.${number}.0/24`;
+}
+
+/** A worker writes its own address, and every machine's firewall and routes take it. */
+function isMachineAddress(address: string, podPrefix: string): boolean {
+  const firstByte = Number(address.split(".")[0]);
+  return isIpv4(address) && ![0, 127].includes(firstByte) && firstByte < 224 && !address.startsWith(`${podPrefix}.`);
+}
+
+function firstFree(isTaken: (number: number) => boolean): number | null {
+  for (let number = highestNumber; number > 0; number--) if (!isTaken(number)) return number;
+  return null;
+}
+
+/** A Node may be created with any range. Each belongs to the oldest Node that has it; null: two are equally old. */
+export function rangeOwners(nodes: readonly Readonly<Node>[]): Map<string | undefined, string | null | undefined> {
+  const createdAt = (node: Readonly<Node>) => Date.parse(node.metadata?.creationTimestamp ?? "") || 0;
+  return new Map(
+    [...Map.groupBy(nodes, (node) => node.spec?.podCIDR)].map(([podCidr, claimants]) => {
+      const [oldest, next] = claimants.toSorted((a, b) => createdAt(a) - createdAt(b));
+      const isTied = oldest === undefined || (next !== undefined && createdAt(next) === createdAt(oldest));
+      return [podCidr, isTied ? null : oldest.metadata?.name];
+    }),
+  );
+}
+
+/** Only a range that this cluster could have given to this Node proves an address. */
+export function hasOwnRange(node: Readonly<Node>, nodes: readonly Readonly<Node>[], podPrefix: string): boolean {
+  const podCidr = node.spec?.podCIDR ?? "";
+  return isNodeRange(podCidr, podPrefix) && rangeOwners(nodes).get(podCidr) === node.metadata?.name;
+}
+
+/** Whether a kubelet may have the certificate that it wants to serve with: for its own name and its node's address alone. */
+export function mayServeAs(
+  node: Readonly<Node> | undefined,
+  asked: {
+    readonly username: string;
+    readonly commonName: string;
+    readonly dnsNames: readonly string[];
+    readonly ipAddresses: readonly string[];
+  },
+): boolean {
+  const name = node?.metadata?.name ?? "";
+  const podCidr = node?.spec?.podCIDR ?? "";
+  if (name === "" || podCidr === "" || node?.metadata?.annotations?.[machineAnnotation] === undefined) return false;
+  const address = podCidr.replace(/0\/24$/, "1");
+  return asked.username === `system:node:${name}` && asked.commonName === asked.username &&
+    asked.dnsNames.every((each) => each === name) && asked.ipAddresses.every((each) => each === address);
+}

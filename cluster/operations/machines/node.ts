@@ -1,0 +1,86 @@
+import type { Node } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { nodes } from "../../../api/resources.ts";
+import { isAlreadyExists, isNotFound } from "../../../client/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform, Timers } from "../../../platform/mod.ts";
+import { failedError, notReadyError } from "../../system/mod.ts";
+import { isReady, leavingAnnotation } from "../../model/mod.ts";
+import { machineAnnotation } from "../../../api/volume_binding.ts";
+
+type NodeObject = Node & KubeObject;
+
+/** A machine's own Node, from its first day in the cluster to its last. */
+
+const lookMs = 100;
+const madeWithinMs = 5_000;
+const rangeWithinMs = 15_000;
+
+/** As kubeadm has it, a name is free again when its node is not Ready: its machine comes back anew. @throws {CliError} */
+export async function requireFreeName(client: RestClient, name: string): Promise<void> {
+  const node = await client.get<NodeObject>(nodes, name).catch((error) => {
+    if (isNotFound(error)) return null;
+    throw error;
+  });
+  // Workers of the cluster's first machine keep their names, whatever becomes of them.
+  const hasJoined = node?.metadata?.annotations?.[machineAnnotation] !== undefined;
+  if (node === null || (hasJoined && !isReady(node))) return;
+  throw failedError(`The cluster has a node named "${name}" already`, { hint: "choose another with --node-name" });
+}
+
+/** @param address of this machine, for the others */
+export async function makeNode(
+  client: RestClient,
+  { name, address }: { readonly name: string; readonly address: string },
+  timers: Timers,
+): Promise<void> {
+  for (let waitedMs = 0;; waitedMs += lookMs) {
+    try {
+      await client.create<NodeObject>(nodes, { metadata: { name, annotations: { [machineAnnotation]: address } } });
+      return;
+    } catch (error) {
+      if (!isAlreadyExists(error) || waitedMs >= madeWithinMs) throw error;
+    }
+    await requireFreeName(client, name);
+    const { metadata } = await client.get<NodeObject>(nodes, name);
+    // A machine that has announced its departure is about to be removed.
+    if (metadata?.annotations?.[leavingAnnotation] === undefined) {
+      await client.patch(nodes, { name }, "merge", { metadata: { annotations: { [machineAnnotation]: address } } });
+      return;
+    }
+    await timers.sleep(lookMs);
+  }
+}
+
+/** The number of the worker that has this range: 237 for `10.64.237.0/24`. */
+export function workerNumberOf(podCidr: string): number {
+  return Number(podCidr.split(".")[2]);
+}
+
+/** For its pods, from the cluster's first machine: `10.64.237.0/24`. */
+export async function awaitRange(
+  client: RestClient,
+  name: string,
+  time: Pick<Platform, "clock" | "timers">,
+): Promise<string> {
+  const read = async () => (await client.get<NodeObject>(nodes, name)).spec?.podCIDR;
+  const podCidr = await poll(time, { timeoutMs: rangeWithinMs, intervalMs: lookMs }, read);
+  if (podCidr !== undefined) return podCidr;
+  throw notReadyError("The cluster has given this machine no addresses for its pods", {
+    hint: "on the cluster's machine: deno task cluster logs machines",
+  });
+}
+
+/**
+ * Marks the Node as leaving. The machine controller then deletes it, unless a machine at another address has taken it
+ * over.
+ */
+export async function announceLeaving(
+  client: RestClient,
+  { name, address }: { readonly name: string; readonly address: string | undefined },
+): Promise<void> {
+  const holder = (await client.get<NodeObject>(nodes, name)).metadata?.annotations?.[machineAnnotation];
+  if (address !== undefined && holder !== address) return;
+  await client.patch(nodes, { name }, "merge", { metadata: { annotations: { [leavingAnnotation]: "true" } } });
+}

@@ -1,0 +1,56 @@
+/**
+ * This module chooses the kubelet to ask for a machine's volumes and images. A worker writes its own Node's labels,
+ * annotations and status, so they prove little. The choice rests on the Node's name, and on a pod range that it was the
+ * first to have: the route to that range leads to the machine of its annotation, which the apiserver does not let it
+ * remove.
+ */
+import { hasCondition } from "../../../api/conditions.ts";
+import type { Node } from "../../../api/gen/types.ts";
+import { diskLabel, machineAnnotation, otherDiskLabel } from "../../../api/volume_binding.ts";
+import { kubeletPort, type RosterMachine } from "../../model/mod.ts";
+import { rangeOwners } from "./neighbours.ts";
+
+type Nodes = readonly Readonly<Node>[];
+
+/** Null if the Node's range is another's, or not one of this cluster's. */
+function kubeletOrigin(node: Readonly<Node>, owners: ReturnType<typeof rangeOwners>, podPrefix: string): string | null {
+  const podCidr = node.spec?.podCIDR ?? "";
+  const [, prefix, number] = /^(\d+\.\d+)\.(\d+)\.0\/24$/.exec(podCidr) ?? [];
+  const isOwn = prefix === podPrefix && owners.get(podCidr) === node.metadata?.name;
+  return isOwn ? `https://${prefix}.${number}.1:${kubeletPort}` : null;
+}
+
+/** Where the volumes of a node's machine are served. @throws Error for a Node that poses as another machine's */
+export function volumeOrigin(node: Readonly<Node>, nodes: Nodes, podPrefix: string): string {
+  const { name, annotations, labels } = node.metadata ?? {};
+  const origin = kubeletOrigin(node, rangeOwners(nodes), podPrefix);
+  const isJoined = annotations?.[machineAnnotation] !== undefined;
+  if (origin !== null && isJoined === (labels?.[otherDiskLabel] !== undefined)) return origin;
+  throw new Error(`the pod range or the labels of node ${name} do not fit its machine`);
+}
+
+export interface ImageSources {
+  /** This machine's Node, or "" on the first machine. */
+  readonly machine: string;
+  readonly podPrefix: string;
+  /** The control-plane machines that have joined. */
+  readonly controlPlanes: readonly Pick<RosterMachine, "name" | "address">[];
+}
+
+/** The kubelets of the other machines that are up: one of each that has joined, and all of the first. */
+export function imageOrigins(
+  nodes: Nodes,
+  from: "controlPlanes" | "workers",
+  { machine, podPrefix, controlPlanes }: ImageSources,
+): string[] {
+  const owners = rangeOwners(nodes);
+  return nodes.flatMap((node) => {
+    const { name, annotations, labels } = node.metadata ?? {};
+    const address = annotations?.[machineAnnotation];
+    const isHere = machine === (address === undefined ? "" : name);
+    const isControlPlane = address === undefined ||
+      controlPlanes.some((each) => each.name === name && each.address === address);
+    const isAsked = !isHere && labels?.[diskLabel] !== undefined && isControlPlane === (from === "controlPlanes");
+    return isAsked && hasCondition(node, "Ready") ? kubeletOrigin(node, owners, podPrefix) ?? [] : [];
+  });
+}

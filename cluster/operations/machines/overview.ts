@@ -1,0 +1,104 @@
+/** How the control-plane machines stand, as a command on one of them finds it. */
+import { must } from "../../../base/assert.ts";
+import { identityOf } from "../../host/access/mod.ts";
+import { failedError } from "../../system/mod.ts";
+import type { MachineControl } from "./control.ts";
+import { type ClusterSpec, type MachineRoster, otherMachines, portsOf, storeName } from "../../model/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { storeAccess } from "../../host/store_client/mod.ts";
+import { dispensableMachines, type StoreView } from "./membership_plan.ts";
+import { askMembers, closedPorts, membersUp } from "./survey.ts";
+import { connectStore } from "../../../store/mod.ts";
+
+export interface Overview extends StoreView {
+  readonly roster: MachineRoster;
+  readonly leader: string | null;
+  /** The members that respond, be it without a leader. */
+  readonly responding: ReadonlySet<string>;
+}
+
+/** One machine in `status -o json`; scripts rely on this shape. */
+export interface MachineRow {
+  readonly name: string;
+  readonly address: string;
+  readonly apiServer: string;
+  readonly state: "Ready" | "NoQuorum" | "Unreachable" | "Joining" | "Leaving";
+  readonly members: readonly { readonly name: string; readonly role: "leader" | "voter" | "learner" | "unknown" }[];
+  readonly version: string;
+  /** Whether the cluster would go on if this machine were lost now. */
+  readonly survivesLoss: boolean;
+}
+
+const responseMs = 2_000;
+
+/** Without a quorum, only the members that respond are known as voters or learners. */
+export async function readOverview(control: MachineControl): Promise<Overview> {
+  const { platform } = control;
+  const spec = await control.readSpec();
+  const roster = must(spec.roster, "the cluster has a roster");
+  const access = storeAccess(spec, (who, authority) => identityOf(spec, who, authority));
+  const [statuses, listed] = await control.inDirectory(() => {
+    const store = connectStore({ ...access, requestTimeoutMs: responseMs }, platform);
+    const listing = store.membership.list().catch(() => null).finally(() => store.close());
+    return Promise.all([askMembers(roster, access, platform), listing]);
+  });
+  const members = listed ?? [...statuses].map(([id, { isLearner }]) => ({ id, isLearner }));
+  const named = (isLearner: boolean) =>
+    new Set(members.filter((each) => each.isLearner === isLearner).map(({ id }) => id));
+  const [latest] = [...statuses.values()].filter(({ leaderId }) => leaderId !== "").sort((a, b) => b.term - a.term);
+  return {
+    roster,
+    voters: named(false),
+    learners: named(true),
+    up: listed === null ? new Set() : membersUp(statuses),
+    responding: new Set(statuses.keys()),
+    leader: listed === null ? null : latest?.leaderId ?? null,
+  };
+}
+
+export function machineRows(overview: Overview): MachineRow[] {
+  const { roster, voters, learners, up, responding, leader } = overview;
+  const dispensable = dispensableMachines(roster, overview);
+  const roleOf = (id: string) =>
+    id === leader ? "leader" : voters.has(id) ? "voter" : learners.has(id) ? "learner" : "unknown";
+  return roster.machines.map((machine) => {
+    const { name, address, apiPort, state, version } = machine;
+    const ids = machine.members.map(({ number }) => storeName(number));
+    const has = (set: ReadonlySet<string>) => ids.some((id) => set.has(id));
+    const health = has(up) ? "Ready" : has(responding) ? "NoQuorum" : "Unreachable";
+    return {
+      name,
+      address,
+      apiServer: `https://${address}:${apiPort}`,
+      state: state === "joining" ? "Joining" : state === "leaving" ? "Leaving" : health,
+      members: ids.map((id) => ({ name: id, role: roleOf(id) })),
+      version,
+      survivesLoss: dispensable.includes(machine),
+    };
+  });
+}
+
+/** Says whose loss the cluster survives. */
+export function survivalSentence(rows: readonly MachineRow[]): string {
+  const ready = rows.filter(({ state }) => state === "Ready");
+  const needed = ready.filter(({ survivesLoss }) => !survivesLoss).map(({ name }) => name);
+  if (ready.length === 0) return "The store has no quorum: start the other machines, or see deno task cluster recover";
+  if (needed.length === 0) return "The cluster survives the loss of any one machine";
+  return `The cluster does not survive the loss of ${needed.join(" or ")}: that takes three machines that run`;
+}
+
+/** Before this machine's data replace the store of all: @throws CliError while a member runs on another one */
+export async function requireOthersStopped(
+  spec: ClusterSpec,
+  platform: Platform,
+  ownAddress = spec.listen,
+): Promise<void> {
+  await Promise.all(
+    otherMachines(spec).filter(({ address }) => address !== ownAddress).map(async (machine) => {
+      if ((await closedPorts(machine, platform)).length === portsOf(machine).length) return;
+      throw failedError(`Machine ${machine.name} at ${machine.address} still runs, and may have newer data`, {
+        hint: "with a majority of the machines started, nothing needs to be replaced; otherwise stop it first",
+      });
+    }),
+  );
+}

@@ -1,0 +1,130 @@
+/**
+ * Gives machines new addresses. A change is first noted in the spec of each machine that is told of it, which needs neither a
+ * quorum nor a network. The machine that has moved publishes it once it can, and every note of it then goes.
+ */
+import { nodes } from "../../../api/resources.ts";
+import { nullIfNotFound } from "../../../client/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
+import { connectStore } from "../../../store/mod.ts";
+import { identityOf } from "../../host/access/mod.ts";
+import { storeAccess } from "../../host/store_client/mod.ts";
+import { usageError } from "../../system/mod.ts";
+import {
+  type ClusterSpec,
+  isWorkerOnly,
+  ownMachine,
+  publishedMember,
+  topologyOf,
+  withMachine,
+} from "../../model/mod.ts";
+import { addressesForOthers } from "../../host/network/mod.ts";
+import type { MachineControl } from "./control.ts";
+import { changeRoster } from "./roster_object.ts";
+import { machineAnnotation } from "../../../api/volume_binding.ts";
+
+/** Stands for this machine in a change, if no roster lists it. */
+const workerId = "";
+
+/** The address at which other machines know this one, if any do. */
+export function ownAddressOf({ listen, joined }: ClusterSpec): string | undefined {
+  return listen ?? joined?.address;
+}
+
+/** Says that this machine has lost that address, or returns null. */
+export function addressProblem(spec: ClusterSpec): { readonly cause: string; readonly cure: string } | null {
+  const address = ownAddressOf(spec);
+  if (address === undefined || Deno.networkInterfaces().some((each) => each.address === address)) return null;
+  const others = addressesForOthers().filter((each) => each !== spec.virtualIp);
+  const has = others.length === 0 ? "it has none now" : `it has ${others.join(", ")}`;
+  return {
+    cause: `This machine no longer has ${address}, the address at which others reach it: ${has}`,
+    cure: `deno task cluster machine address ${others.length === 1 ? others[0] : "ADDRESS"} --name ${spec.name}`,
+  };
+}
+
+/**
+ * The spec in which a machine has a new address.
+ * @param name null for this machine
+ * @throws CliError for a machine that the spec does not know, and for an address that another one has
+ */
+export function withAddresses(spec: ClusterSpec, moves: readonly (readonly [string | null, string])[]): ClusterSpec {
+  const moved = moves.reduce((each, [name, address]) => withAddress(each, name, address), spec);
+  const { machines } = topologyOf(moved);
+  const addresses = [...machines.slice(0, -1).map(({ address }) => address), ownAddressOf(moved)];
+  const twice = addresses.find((address, i) => addresses.indexOf(address) !== i);
+  if (twice !== undefined) throw usageError(`Two machines cannot both have the address ${twice}`);
+  return moved;
+}
+
+function withAddress(spec: ClusterSpec, name: string | null, address: string): ClusterSpec {
+  const { local, machines } = topologyOf(spec);
+  if (name === null || name === local.name) return withOwnAddress(spec, address);
+  const listed = spec.roster?.machines.find((each) => each.name === name);
+  if (listed !== undefined) return withChange(spec, listed.id, listed.address, address);
+  if (spec.joined !== undefined && spec.roster === undefined && name === machines[0]?.name) {
+    return { ...spec, joined: { ...spec.joined, server: spec.joined.server.replace(/^[^:]+/, address) } };
+  }
+  throw usageError(`This machine knows no machine "${name}"`, {
+    hint: `it knows ${
+      machines.map((each) => each.name).join(", ")
+    }; a worker's address is changed on that worker alone`,
+  });
+}
+
+function withOwnAddress(spec: ClusterSpec, address: string): ClusterSpec {
+  const { joined, machineId } = spec;
+  if (joined === undefined && spec.listen === undefined) {
+    throw usageError(`Cluster "${spec.name}" does not listen for other machines, and uses no address of this one`);
+  }
+  const own = {
+    ...spec,
+    ...joined && { joined: { ...joined, address } },
+    ...!isWorkerOnly(spec) && { listen: address },
+  };
+  if (joined === undefined && machineId === undefined) return own;
+  return withChange(own, machineId ?? workerId, ownAddressOf(spec) ?? "", address);
+}
+
+function withChange(spec: ClusterSpec, id: string, present: string, to: string): ClusterSpec {
+  const { roster, addressChanges = [] } = spec;
+  // A second change, such as the correction of a typo, still replaces the address that the cluster has published.
+  const from = addressChanges.find((each) => each.id === id)?.from ?? present;
+  const isNeeded = from !== to || id === (spec.machineId ?? workerId);
+  const changes = [...addressChanges.filter((each) => each.id !== id), ...isNeeded ? [{ id, from, to }] : []];
+  return { ...spec, addressChanges: changes, ...roster && { roster: withMachine(roster, id, { address: to }) } };
+}
+
+/** Whether this machine has an address that it has not published yet. */
+export function isPublishing({ addressChanges = [], machineId = workerId }: ClusterSpec): boolean {
+  return addressChanges.some(({ id }) => id === machineId);
+}
+
+/** Tells the cluster of this machine's new address, if it has one. Each step may be repeated. */
+export async function publishAddress(control: MachineControl, client: RestClient): Promise<void> {
+  const spec = await control.readSpec();
+  const change = spec.addressChanges?.find(({ id }) => id === (spec.machineId ?? workerId));
+  if (change === undefined) return;
+  const own = ownMachine(spec);
+  if (own !== undefined) {
+    const store = connectStore(
+      storeAccess(spec, (who, authority) => identityOf(spec, who, authority)),
+      control.platform,
+    );
+    try {
+      const known = (await store.membership.list()).map(({ id }) => id);
+      for (const { id, ...addresses } of own.members.map((member) => publishedMember(own, member))) {
+        if (known.includes(id)) await store.membership.update(id, addresses);
+      }
+    } finally {
+      store.close();
+    }
+    await changeRoster(client, ({ roster }) => ({ roster: withMachine(roster, own.id, { address: change.to }) }));
+  }
+  if (spec.joined !== undefined) {
+    const metadata = { annotations: { [machineAnnotation]: change.to } };
+    await client.patch(nodes, { name: spec.joined.node }, "merge", { metadata }).catch(nullIfNotFound);
+  }
+  await control.changeSpec((now) => {
+    return { ...now, addressChanges: (now.addressChanges ?? []).filter(({ id }) => id !== change.id) };
+  });
+}

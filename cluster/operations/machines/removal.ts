@@ -1,0 +1,114 @@
+/** Takes machines out of a cluster: this one, or another that is lost. */
+import { poll } from "../../../platform/async/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
+import { adminTls, identityOf } from "../../host/access/mod.ts";
+import { CliError, defaultWaitMs, failedError, notReadyError, stretched, usageError } from "../../system/mod.ts";
+import type { MachineControl } from "./control.ts";
+import { type ClusterSpec, otherMachines, ownMachine, serverOf, withMachine } from "../../model/mod.ts";
+import { withdraw } from "./control_plane_join.ts";
+import { adoptRoster, refreshRoster, serversOf } from "./follower.ts";
+import { whyIndispensable } from "./membership_plan.ts";
+import { announceLeaving } from "./node.ts";
+import { readOverview } from "./overview.ts";
+import { changeRoster, directClient, readRoster } from "./roster_object.ts";
+
+const responseMs = 5_000;
+const pollMs = 200;
+
+function clientOf(
+  spec: ClusterSpec,
+  servers: readonly string[],
+  { platform }: MachineControl,
+): RestClient & Disposable {
+  return directClient(servers, { tls: adminTls(spec), requestTimeoutMs: responseMs }, platform);
+}
+
+/** Removes a machine's members from the store, its Nodes, and its entry. It deletes no files. @throws CliError */
+export async function removeMachine(control: MachineControl, name: string, waitMs: number): Promise<void> {
+  await refreshRoster(control);
+  const spec = await control.readSpec();
+  const machines = spec.roster?.machines ?? [];
+  const machine = machines.find((each) => each.name === name);
+  if (machine === undefined) {
+    const known = machines.length === 0 ? "" : `it has ${machines.map((each) => each.name).join(", ")}; `;
+    throw usageError(`The cluster has no control-plane machine "${name}"`, {
+      hint: `${known}kubectl delete node removes a worker that is gone`,
+    });
+  }
+  if (machines.every((each) => each === machine || each.state !== "ready")) {
+    throw failedError(`${name} is the cluster's only control-plane machine`, {
+      hint: `deno task cluster down --name ${spec.name} removes the cluster`,
+    });
+  }
+  const overview = await readOverview(control);
+  if (overview.leader === null) {
+    throw notReadyError(`Cannot remove ${name}: the store has no quorum`, {
+      hint: "start the other machines; if most of them are lost: deno task cluster recover",
+    });
+  }
+  const alive = machines.filter(({ members }) => members.some(({ number }) => overview.up.has(`store-${number}`)));
+  using client = clientOf(spec, alive.map(serverOf), control);
+  await changeRoster(client, ({ roster }) => {
+    const state = ownMachine({ roster, machineId: machine.id })?.state;
+    if (state === undefined || state === "leaving") return null;
+    const reason = state === "ready" ? whyIndispensable(roster, overview, machine.id) : null;
+    if (reason === null) return { roster: withMachine(roster, machine.id, { state: "leaving" }) };
+    throw failedError(`Cannot remove ${name}: ${reason}`, {
+      hint: "start the machines that are down, or remove them first; deno task cluster status shows them",
+    });
+  });
+  const gone = await poll(control.platform, { timeoutMs: waitMs, intervalMs: pollMs }, async () => {
+    const published = await readRoster(client).catch(() => null);
+    return published?.roster.machines.every(({ id }) => id !== machine.id) && published;
+  });
+  if (gone !== undefined) return void await adoptRoster(control, gone);
+  throw notReadyError(`The removal of ${name} has begun, and has not finished in time`, {
+    hint: "it goes on by itself; deno task cluster status shows it, and logs machines says what it waits for",
+  });
+}
+
+/**
+ * Tells the cluster that this machine will not come back, before its files are deleted.
+ * @returns what to do where the cluster cannot be told; null: it knows
+ * @throws CliError where a working cluster would be lost with this machine
+ */
+export async function deregisterMachine(control: MachineControl): Promise<string | null> {
+  const spec = await control.readSpec();
+  const own = ownMachine(spec);
+  if (own === undefined) return await deregisterWorker(spec, control);
+  const others = otherMachines(spec).filter(({ state }) => state === "ready");
+  if (spec.isRemoved || others.length === 0) return null;
+  const untold =
+    `The other machines could not be told. On one of them, run: deno task cluster machine remove ${own.name}`;
+  // Damaged files must not keep `down` from removing them.
+  if (!await Promise.try(() => identityOf(spec, "etcd-client", "etcd-ca") && adminTls(spec)).catch(() => null)) {
+    return untold;
+  }
+  if (own.state === "joining") {
+    using client = clientOf(spec, others.map(serverOf), control);
+    const published = await withdraw(client, own.id).catch(() => null);
+    if (published === null) return untold;
+    if (ownMachine({ ...spec, roster: published.roster })?.state !== "ready") return null;
+  }
+  await refreshRoster(control);
+  if ((await control.readSpec()).isRemoved) return null;
+  if ((await readOverview(control)).leader === null) return `${untold}, or recover if the store has no quorum`;
+  await removeMachine(control, own.name, stretched(defaultWaitMs)).catch((cause) => {
+    if (!(cause instanceof CliError)) throw cause;
+    const hint = `nothing was deleted; ${cause.hint}. To delete this machine's data regardless: stop, then down`;
+    throw new CliError(cause.code, cause.message, { hint, cause });
+  });
+  return null;
+}
+
+async function deregisterWorker(spec: ClusterSpec, control: MachineControl): Promise<string | null> {
+  if (spec.joined === undefined) return null;
+  const { node, server, address } = spec.joined;
+  try {
+    using client = clientOf(spec, serversOf(spec), control);
+    await announceLeaving(client, { name: node, address });
+    return null;
+  } catch {
+    return `The cluster at ${server} could not be notified. On its machine, run: kubectl delete node ${node}`;
+  }
+}

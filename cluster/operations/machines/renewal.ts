@@ -1,0 +1,40 @@
+import { X509Certificate } from "node:crypto";
+import type { RestClient } from "../../../client/types.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { writeTextAtomic } from "../../system/mod.ts";
+import { type JoinedMachine, leafDays, renewalPart } from "../../model/mod.ts";
+import type { Renewed } from "../../host/pki/mod.ts";
+
+/**
+ * Renews a joined machine's certificates. It cannot sign them itself, so it asks the cluster again, for the same keys.
+ * @param directory of its certificates @param now milliseconds since 1970
+ */
+export async function renewByRequest(
+  { node }: Pick<JoinedMachine, "node">,
+  { directory, now }: { readonly directory: string; readonly now: number },
+  { client, ...time }: Pick<Platform, "clock" | "timers"> & { readonly client: RestClient },
+): Promise<Renewed> {
+  const certificates = new Map<string, string>();
+  for (const [file, purpose] of [[node, "client"], [`${node}-serving`, "server"]] as const) {
+    const [cert, key] = await Promise.all(
+      ["crt", "key"].map((kind) => Deno.readTextFile(`${directory}/${file}.${kind}`)),
+    );
+    if (cert === undefined || key === undefined || !isDue(cert, now)) continue;
+    // Loaded when needed: every start but one a year does without the X.509 library.
+    const { requestCertificate } = await import("./certificates.ts");
+    const addresses = [...(new X509Certificate(cert).subjectAltName ?? "").matchAll(/IP Address:([\d.]+)/g)]
+      .map(([, address = ""]) => address);
+    const renewed = (await requestCertificate(client, { node, purpose, addresses, key }, time)).cert;
+    certificates.set(cert, renewed);
+    await writeTextAtomic(`${directory}/${file}.crt`, renewed);
+    if (purpose === "client") await writeTextAtomic(`${directory}/proxy.crt`, renewed);
+  }
+  return { certificates, wasTooLate: false };
+}
+
+function isDue(cert: string, now: number): boolean {
+  const { validFromDate, validToDate } = new X509Certificate(cert);
+  // The time by which a certificate is dated back is no part of its life.
+  const lifeMs = Math.min(validToDate.getTime() - validFromDate.getTime(), leafDays * 86_400_000);
+  return now >= validToDate.getTime() - lifeMs * renewalPart;
+}

@@ -1,0 +1,41 @@
+import { runLeaderElection } from "../../../client/mod.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import { adminClient } from "../../host/access/mod.ts";
+import { notReadyError } from "../../system/mod.ts";
+import type { MachineControl } from "./control.ts";
+import { otherMachines, ownMachine, storeName } from "../../model/mod.ts";
+import { readOverview } from "./overview.ts";
+
+/** It outlasts the restart of this machine's apiserver and balancer. */
+const leaseTimers = { leaseDurationMs: 30_000, renewDeadlineMs: 25_000, retryPeriodMs: 2_000 };
+const pollMs = 100;
+
+/**
+ * Waits until this machine may restart its store member: no other machine does so, and all their voters are up.
+ * Dispose of the result afterwards. @throws CliError
+ */
+export async function lockRestarts(control: MachineControl, waitMs: number): Promise<AsyncDisposable | null> {
+  const { platform } = control;
+  const spec = await control.readSpec();
+  const own = ownMachine(spec);
+  if (own === undefined || otherMachines(spec).length === 0) return null;
+  const lease = { namespace: "kube-system", name: "sauropod-restart", identity: own.name, ...leaseTimers };
+  const client = adminClient(spec, platform);
+  const election = runLeaderElection({ ...lease, onStartedLeading() {} }, { ...platform, client });
+  await using held = new AsyncDisposableStack();
+  held.defer(() => election.stop());
+  if (!await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, () => election.isLeader)) {
+    const reason = election.leader === "" ? "the API does not respond" : `${election.leader} is restarting its own`;
+    throw notReadyError(`Cannot restart the components of this machine: ${reason}`, {
+      hint: "try again later; a stopped machine needs no upgrade, since start runs this version",
+    });
+  }
+  const { voters, up } = await readOverview(control);
+  const down = otherMachines(spec).filter(({ members }) =>
+    members.map(({ number }) => storeName(number)).some((id) => voters.has(id) && !up.has(id))
+  );
+  if (down.length === 0) return held.move();
+  throw notReadyError(`Cannot restart this machine's store member while ${down[0]?.name} does not respond`, {
+    hint: `start it, or remove it: deno task cluster machine remove ${down[0]?.name}`,
+  });
+}

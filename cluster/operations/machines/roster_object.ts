@@ -1,0 +1,109 @@
+import type { ConfigMap } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { configMaps } from "../../../api/resources.ts";
+import { createRestClient, createTransport, isConflict, nullIfNotFound } from "../../../client/mod.ts";
+import type { RestClient } from "../../../client/types.ts";
+import type { Platform, TlsIdentity } from "../../../platform/mod.ts";
+import { failedError, notReadyError } from "../../system/mod.ts";
+import {
+  type ClusterSettings,
+  type ClusterSpec,
+  isNewer,
+  type MachineRoster,
+  rosterFormat,
+  settingsOf,
+} from "../../model/mod.ts";
+
+/** The ConfigMap that holds the roster and the cluster's settings. Nodes and joining machines may read it. */
+export const rosterConfig = { namespace: "kube-system", name: "sauropod-machines" } as const;
+
+export interface Published {
+  readonly roster: MachineRoster;
+  readonly settings: ClusterSettings;
+}
+
+export interface StoredRoster extends Published {
+  readonly resourceVersion: string;
+}
+
+type RosterObject = ConfigMap & KubeObject;
+
+const conflictsMax = 20;
+
+/** A client that reaches machines at their own addresses, without this machine's balancer. @param servers `ADDRESS:PORT` */
+export function directClient(
+  servers: readonly string[],
+  options: { readonly tls: Partial<TlsIdentity>; readonly token?: string; readonly requestTimeoutMs?: number },
+  platform: Platform,
+): RestClient & Disposable {
+  const endpoints = servers.map((server) => `https://${server}`);
+  const transport = createTransport({ endpoints, ...options }, platform);
+  const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-machines" });
+  return Object.assign(client, { [Symbol.dispose]: transport.close });
+}
+
+/** Null if the API has none. @throws CliError for one of another version */
+export async function readRoster(client: RestClient): Promise<StoredRoster | null> {
+  const object = await client.get<RosterObject>(configMaps, rosterConfig.name, rosterConfig.namespace)
+    .catch(nullIfNotFound);
+  if (object === null) return null;
+  const roster: MachineRoster | null = JSON.parse(object.data?.["roster"] ?? "null");
+  const settings: ClusterSettings = JSON.parse(object.data?.["settings"] ?? "{}");
+  if (roster?.format !== rosterFormat) {
+    throw failedError("The cluster's list of machines was written by another version of Sauropod", {
+      hint: "use the same version on all machines",
+    });
+  }
+  // Every machine would take it for its own removal.
+  if (!Array.isArray(roster.machines) || !roster.machines.some(({ state }) => state === "ready")) {
+    throw failedError("The cluster's list of machines is damaged", {
+      hint: `kubectl -n ${rosterConfig.namespace} delete configmap ${rosterConfig.name} has it published again`,
+    });
+  }
+  return { roster, settings, resourceVersion: object.metadata?.resourceVersion ?? "" };
+}
+
+/** @throws ApiError Conflict if it has changed since `before` was read */
+export async function writeRoster(client: RestClient, before: StoredRoster, change: Partial<Published>) {
+  const { roster, settings } = { ...before, ...change };
+  const written = { roster: { ...roster, serial: roster.serial + 1 }, settings };
+  await client.update(configMaps, objectOf(written, before.resourceVersion));
+  return written;
+}
+
+/** Changes the roster by compare-and-swap. @param change may be called again; null leaves the roster as it is */
+export async function changeRoster(
+  client: RestClient,
+  change: (published: Published) => Partial<Published> | null,
+): Promise<Published> {
+  for (let conflicts = 0;; conflicts++) {
+    const before = await readRoster(client);
+    if (before === null) throw notReadyError("The cluster has not published its list of machines yet");
+    const changed = change(before);
+    try {
+      return changed === null ? before : await writeRoster(client, before, changed);
+    } catch (error) {
+      if (!isConflict(error) || conflicts >= conflictsMax) throw error;
+    }
+  }
+}
+
+/** The API's roster. Where that is missing or older than this machine's, as after `recover`, it is replaced first. */
+export async function publishedRoster(client: RestClient, spec: ClusterSpec): Promise<StoredRoster> {
+  const stored = await readRoster(client);
+  const { roster } = spec;
+  if (stored?.settings.clusterId === spec.clusterId && !(roster && isNewer(roster, stored.roster))) return stored;
+  if (roster === undefined) throw notReadyError("The cluster has no list of machines");
+  const own = { roster, settings: settingsOf(spec) };
+  const { metadata } = stored === null
+    ? await client.create(configMaps, objectOf(own))
+    : await client.update(configMaps, objectOf(own, stored.resourceVersion));
+  return { ...own, resourceVersion: metadata?.resourceVersion ?? "" };
+}
+
+function objectOf({ roster, settings }: Published, resourceVersion?: string): RosterObject {
+  return {
+    metadata: { ...rosterConfig, ...(resourceVersion === undefined ? {} : { resourceVersion }) },
+    data: { roster: JSON.stringify(roster), settings: JSON.stringify(settings) },
+  };
+}

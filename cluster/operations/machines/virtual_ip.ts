@@ -1,0 +1,39 @@
+/** The API's virtual IP, on the machine that leads `machines`. Nothing inside the cluster depends on it. */
+import { errorMessage } from "../../../base/errors.ts";
+import type { Listener, Platform } from "../../../platform/mod.ts";
+
+export interface VirtualIp {
+  /** Adds and announces the address. It goes by itself after this time, also when this process is killed or hangs. */
+  hold(lifetimeSeconds: number): Promise<void>;
+  release(): Promise<void>;
+  /** Passes connections to the address on to this machine's balancer. */
+  listen(): Promise<Pick<Listener, "close">>;
+}
+
+/** Each renewal announces it again, which corrects neighbours that missed a packet or heard a former holder. */
+const renewMs = 2_000;
+/** With `renewMs`, no longer than the Lease of the `network` timers. */
+const lifetimeSeconds = 5;
+
+/** Holds the address until `leadership` ends. Never rejects. @param report what `status` says of it */
+export async function holdVirtualIp(
+  address: VirtualIp,
+  leadership: AbortSignal,
+  report: (detail: string) => void,
+  { timers, log }: Pick<Platform, "timers" | "log">,
+): Promise<void> {
+  let listener: Pick<Listener, "close"> | undefined;
+  while (!leadership.aborted) {
+    try {
+      await address.hold(lifetimeSeconds);
+      listener ??= await address.listen();
+      report("holds the virtual IP");
+    } catch (error) {
+      report(`cannot hold the virtual IP: ${errorMessage(error)}`);
+    }
+    await timers.sleep(renewMs, leadership).catch(() => {});
+  }
+  report("");
+  await Promise.all([address.release(), listener?.close()])
+    .catch((error) => log.warn("cannot release the virtual IP, which will expire", { error: errorMessage(error) }));
+}

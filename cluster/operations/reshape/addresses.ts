@@ -1,0 +1,45 @@
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { notReadyError, stretchDeadlines, usageError } from "../../system/mod.ts";
+import { changeSpec, dataDirectory, lockLifecycle, requireSpec } from "../../directory/mod.ts";
+import { type BringUpOptions, requireMembership, resumeLocked } from "../lifecycle/mod.ts";
+import { stopProcesses } from "../control/mod.ts";
+import { isPublishing, ownAddressOf, withAddresses } from "../machines/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
+import { addressesForOthers } from "../../host/network/mod.ts";
+import { completeIdentities } from "../../host/pki/mod.ts";
+
+const containerGraceMs = 3_000;
+
+/**
+ * Notes new addresses, and starts this machine with them. `start` finishes a call that was interrupted after the spec was written.
+ * @param moves each a machine's name, or null for this one, and its address
+ * @throws CliError
+ */
+export async function changeAddresses(
+  name: string,
+  moves: readonly (readonly [string | null, string])[],
+  options: BringUpOptions,
+  platform: Platform,
+): Promise<ClusterSpec> {
+  stretchDeadlines(options.waitMs);
+  using _lock = await lockLifecycle(name);
+  const before = await requireSpec(name);
+  requireMembership(before);
+  const after = withAddresses(before, moves);
+  const [address, present] = [ownAddressOf(after), addressesForOthers().filter((each) => each !== before.virtualIp)];
+  if (address !== undefined && !present.includes(address)) {
+    throw usageError(`This machine does not have the address ${address}`, {
+      hint: present.length === 0 ? "connect it to a network first" : `name one of its own too: ${present.join(", ")}`,
+    });
+  }
+  await completeIdentities(after);
+  await stopProcesses(name, platform, containerGraceMs);
+  await changeSpec(dataDirectory(name), (spec) => withAddresses(spec, moves));
+  const spec = await resumeLocked(name, options, platform);
+  const isPublished = async () => !isPublishing(await requireSpec(name));
+  if (await poll(platform, { timeoutMs: options.waitMs, intervalMs: 100 }, isPublished)) return spec;
+  throw notReadyError("This machine runs at its new address, and could not tell the cluster yet", {
+    hint: "it goes on trying; deno task cluster logs machines says what is in the way",
+  });
+}

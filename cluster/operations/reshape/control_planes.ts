@@ -1,0 +1,57 @@
+import { failedError } from "../../system/mod.ts";
+import { replaceComponent } from "../control/mod.ts";
+import { addMember, listMembers, removeMember, requireOneMachine } from "./members.ts";
+import { firstStoreMembers, numberInName, storeMembers, storeName } from "../../model/mod.ts";
+import { checkCounts } from "../lifecycle/mod.ts";
+import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
+
+/** Gives a running cluster so many members, apiservers, schedulers and controller managers. */
+export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: number): Promise<void> {
+  const { spec, waitMs, tell } = reshaping;
+  requireOneMachine(spec);
+  checkCounts({ ...spec, controlPlanes });
+  if (spec.allInOne === true) {
+    const message =
+      `Cluster "${spec.name}" is all-in-one: more control planes would fail together with its one process`;
+    throw failedError(message, {
+      hint: "snapshot save, then snapshot restore --control-planes 3, makes a cluster of processes with its objects",
+    });
+  }
+  await requireReshapable(reshaping);
+  if (spec.store === undefined) await scaleMembers(reshaping, controlPlanes);
+  await applySpecChange(reshaping, { controlPlanes, firstControlPlanes: firstStoreMembers(spec).length });
+  const balancer = (await reshaping.status()).components.find(({ kind }) => kind === "balancer");
+  if (controlPlanes > spec.controlPlanes && balancer?.inherited) {
+    await replaceComponent(reshaping, "balancer", waitMs);
+    tell("replaced the balancer, which was from before the last upgrade and might not have found new apiservers");
+  }
+  tell(`apiservers, schedulers and controller managers: ${controlPlanes} of each`);
+}
+
+/** One at a time, so that there is a majority at every moment. */
+async function scaleMembers(reshaping: Reshaping, wanted: number): Promise<void> {
+  const { waitMs, tell } = reshaping;
+  for (;;) {
+    const spec = await reshaping.readSpec();
+    const members = await listMembers(reshaping);
+    // An interrupted call may have removed one from the store and not from the spec.
+    const former = storeMembers(spec).map(storeName).find((each) => !members.some(({ id }) => id === each));
+    if (former !== undefined) {
+      await removeMember(reshaping, former);
+      continue;
+    }
+    const voters = members.filter(({ isLearner }) => !isLearner);
+    if (voters.length === wanted) return;
+    if (voters.length < wanted) {
+      tell(`added ${(await addMember(reshaping, { learner: false, waitMs })).name}`);
+      continue;
+    }
+    // First one that is of no use anyway, else the youngest: the oldest are those that every client knows.
+    const { components } = await reshaping.status();
+    const ready = new Set(components.filter((each) => each.ready).map((each) => each.name));
+    const [leaving = ""] = voters.map(({ id }) => id)
+      .sort((a, b) => Number(ready.has(a)) - Number(ready.has(b)) || numberInName(b) - numberInName(a));
+    await removeMember(reshaping, leaving);
+    tell(`removed ${leaving}`);
+  }
+}

@@ -1,0 +1,76 @@
+import type { Pod } from "../../../api/gen/types.ts";
+import { nodes, pods } from "../../../api/resources.ts";
+import { ApiError, isNotFound } from "../../../client/mod.ts";
+import { failedError } from "../../system/mod.ts";
+import { type Reshaping, waitFor } from "./reshaping.ts";
+
+/** Pods that a sentence names; of more it says how many. */
+const namedMax = 5;
+
+/**
+ * Empties nodes as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does.
+ * @param options.force also pods that nobody makes again, and against disruption budgets
+ */
+export async function drain(
+  reshaping: Reshaping,
+  names: readonly string[],
+  { force }: { readonly force: boolean },
+): Promise<void> {
+  const { client } = reshaping;
+  const movable = async () => (await podsOn(reshaping, names)).filter((pod) => !staysWithNode(pod));
+  const unowned = (await movable()).filter((pod) => controllerOf(pod) === undefined && !hasEnded(pod));
+  if (unowned.length > 0 && !force) {
+    throw failedError(`No controller would recreate these pods: ${named(unowned)}`, {
+      hint: "nothing was changed; --force deletes them",
+    });
+  }
+  for (const name of names) {
+    await client.patch(nodes, { name }, "merge", { spec: { unschedulable: true } }).catch(unlessGone);
+  }
+  await waitFor(reshaping, async () => {
+    const left = await movable();
+    let reason = "";
+    for (const { metadata: { name = "", namespace = "", deletionTimestamp } = {} } of left) {
+      if (deletionTimestamp !== undefined) continue;
+      const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
+      try {
+        if (force) await client.delete(pods, name, namespace);
+        else await client.createSubresource(pods, { name, namespace, subresource: "eviction" }, eviction);
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+        if (!isNotFound(error)) reason = `. ${error.message}`;
+      }
+    }
+    return left.length === 0 ? null : `These pods have not left: ${named(left)}${reason}`;
+  }, "the nodes stay cordoned until kubectl uncordon; --wait 5m allows more time, --force ignores disruption budgets");
+}
+
+export async function podsOn({ client }: Reshaping, names: readonly string[]): Promise<Pod[]> {
+  const { items } = await client.list<Pod>(
+    pods,
+    names.length === 1 ? { fieldSelector: `spec.nodeName=${names[0]}` } : {},
+  );
+  const wanted = new Set(names);
+  return items.filter(({ spec }) => wanted.has(spec?.nodeName ?? ""));
+}
+
+export function unlessGone(error: unknown): void {
+  if (!isNotFound(error)) throw error;
+}
+
+function controllerOf({ metadata }: Pod): string | undefined {
+  return metadata?.ownerReferences?.find(({ controller }) => controller === true)?.kind;
+}
+
+function staysWithNode(pod: Pod): boolean {
+  return controllerOf(pod) === "DaemonSet" || pod.metadata?.annotations?.["kubernetes.io/config.mirror"] !== undefined;
+}
+
+function hasEnded({ status }: Pod): boolean {
+  return status?.phase === "Succeeded" || status?.phase === "Failed";
+}
+
+function named(some: readonly Pod[]): string {
+  const names = some.slice(0, namedMax).map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`).join(", ");
+  return some.length > namedMax ? `${names} and ${some.length - namedMax} more` : names;
+}

@@ -1,0 +1,70 @@
+/** This machine as a cloud: its instances are the workers and simulated nodes of the cluster's spec. */
+import type { RestClient } from "../../../client/mod.ts";
+import type { CloudProvider, Instance, Pool } from "../../../controllers/cloud/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import {
+  type CloudSpec,
+  type ClusterSpec,
+  numberInName,
+  workerName,
+  workerNumberOf,
+  workerNumbers,
+} from "../../model/mod.ts";
+import { addWorkers, freeWorkerNumbers, removeWorkers, reshape } from "./mod.ts";
+
+const zones = ["a", "b", "c"];
+/** For each step of a worker's start or end. */
+const waitMs = 120_000;
+
+export interface LocalCloudDeps {
+  /** As it is this instant: a worker that was just added must be in it. */
+  readSpec(): ClusterSpec;
+  readonly client: RestClient;
+  readonly platform: Platform;
+}
+
+export function localCloud(cloud: CloudSpec, deps: LocalCloudDeps): CloudProvider {
+  const { name: cluster, runtime } = deps.readSpec();
+  const describe = (name: string, type: string = runtime): Instance => ({
+    name,
+    providerId: `${cloud.name}://${cluster}/${name}`,
+    type,
+    region: cloud.name,
+    zone: `${cloud.name}-${zones[((workerNumberOf(deps.readSpec(), name) || numberInName(name)) - 1) % zones.length]}`,
+  });
+  return {
+    name: cloud.name,
+    instance(name) {
+      const spec = deps.readSpec();
+      if (workerNumbers(spec).map((number) => workerName(spec, number)).includes(name)) {
+        return Promise.resolve(describe(name));
+      }
+      const isHollow = /^hollow-[1-9]\d*$/.test(name) && numberInName(name) <= spec.hollowNodes;
+      return Promise.resolve(isHollow ? describe(name, "hollow") : undefined);
+    },
+    ...(cloud.workers === undefined ? {} : {
+      pool: { ...cloud.workers, ...workerPool((number) => describe(workerName(deps.readSpec(), number)), deps) },
+    }),
+  };
+}
+
+/** Returns a pool that scales by the same steps, and under the same lock, as `cluster node add` and `remove`. */
+function workerPool(describe: (number: number) => Instance, deps: LocalCloudDeps): Omit<Pool, "min" | "max"> {
+  const { readSpec, client, platform } = deps;
+  const { name } = readSpec();
+  const options = { waitMs, client, platform, tell: (line: string) => platform.log.info(line) };
+  return {
+    list(nodes) {
+      const spec = readSpec();
+      const vacancies = freeWorkerNumbers(spec, nodes).map(describe);
+      return Promise.resolve({ instances: workerNumbers(spec).map(describe), vacancies });
+    },
+    create: (names) =>
+      reshape(
+        name,
+        options,
+        (reshaping) => addWorkers(reshaping, names.map((node) => workerNumberOf(reshaping.spec, node))),
+      ),
+    remove: (names) => reshape(name, options, (reshaping) => removeWorkers(reshaping, names, { force: false })),
+  };
+}

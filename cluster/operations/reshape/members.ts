@@ -1,0 +1,279 @@
+import { poll } from "../../../platform/async/mod.ts";
+import { allowEmptyStart, type ClusterMember, connectStore, type Store, StoreError } from "../../../store/mod.ts";
+import { identityOf } from "../../host/access/mod.ts";
+import { defaultWaitMs, failedError, notReadyError } from "../../system/mod.ts";
+import { applySpec, type ClusterControl, componentsReady, markStale, readRecord, writeRecord } from "../control/mod.ts";
+import {
+  type ClusterSpec,
+  components,
+  firstStoreMembers,
+  gatewayUrl,
+  type Instance,
+  maxStoreNumber,
+  numberedInstance,
+  raftMemberOf,
+  storeMembers,
+  storeName,
+} from "../../model/mod.ts";
+import { storeAccess, watermarkPath } from "../../host/store_client/mod.ts";
+
+/** Members of the store that come and go while the cluster runs: a place in the log, a process, and an etcd gateway each. */
+
+type StoreMembers = NonNullable<ClusterSpec["storeMembers"]>;
+
+/** etcd advises no more than seven. */
+const membersMax = 7;
+const intervalMs = 50;
+/** The number of the member that is being added. */
+const addingRecord = "members/adding";
+
+export interface JoinOptions {
+  readonly learner: boolean;
+  readonly waitMs: number;
+}
+
+function withMembers(spec: ClusterSpec, change: (members: StoreMembers) => StoreMembers): ClusterSpec {
+  const members = spec.storeMembers ?? { numbers: firstStoreMembers(spec), next: firstStoreMembers(spec).length };
+  return { ...spec, storeMembers: change(members) };
+}
+
+/** The change of the spec, which every process reads when it starts, that takes a member out. @param name `store-3` */
+export function withoutMember(name: string): (spec: ClusterSpec) => ClusterSpec {
+  const change = ({ numbers, next }: StoreMembers) => ({
+    numbers: numbers.filter((each) => storeName(each) !== name),
+    next,
+  });
+  return (spec) => spec.roster === undefined ? withMembers(spec, change) : spec;
+}
+
+/**
+ * Adds a member and starts its process and its gateway. It joins as a learner, so that it counts for no quorum until it has
+ * the data, and votes from then on, unless it is to stay a learner. After an interrupted call, the next one finishes that member.
+ */
+export async function addMember(
+  control: ClusterControl,
+  options: JoinOptions,
+): Promise<{ readonly name: string; readonly endpoint: string | null }> {
+  requireOneMachine(await control.readSpec());
+  return await withMembership(control, async (store) => {
+    const present = await store.membership.list();
+    const recorded = await readRecord<number>(control, addingRecord);
+    const isInterrupted = recorded !== null && present.some(({ id }) => id === storeName(recorded));
+    if (!isInterrupted && present.length >= membersMax) {
+      throw failedError(`Cannot add a member: the store has ${present.length}, and the limit is ${membersMax}`);
+    }
+    const number = isInterrupted ? recorded : await claimNumber(control);
+    await writeRecord(control, addingRecord, number);
+    const name = await joinMember(control, store, number, options);
+    await control.platform.disk.remove(`${control.directory}/${addingRecord}`);
+    return { name, endpoint: gatewayUrl(await control.readSpec(), name) };
+  });
+}
+
+/** A number is spent before it is used: whatever fails from here on, no other member will be known by it. */
+async function claimNumber(control: ClusterControl): Promise<number> {
+  const claimed = await control.changeSpec((spec) =>
+    withMembers(spec, ({ numbers, next }) => {
+      if (next > maxStoreNumber) throw failedError("Cannot add a member: all its addresses were used");
+      return { numbers, next: next + 1 };
+    })
+  );
+  return (claimed.storeMembers?.next ?? 1) - 1;
+}
+
+/** Idempotent: it goes on from wherever an earlier call with this number was interrupted. @returns the member's name */
+async function joinMember(
+  control: ClusterControl,
+  store: Store,
+  number: number,
+  { learner, waitMs }: JoinOptions,
+): Promise<string> {
+  const { platform, directory } = control;
+  const deadline = platform.clock.monotonic() + waitMs;
+  const spec = await control.readSpec();
+  const member = raftMemberOf(numberedInstance(spec, "store", number));
+  await control.issueCertificates({ ...spec, storeMembers: { numbers: [number], next: number + 1 } });
+  await allowEmptyStart(platform.disk, watermarkPath(directory, spec, member.id));
+  if (!(await store.membership.list()).some(({ id }) => id === member.id)) {
+    await store.membership.add({ ...member, isLearner: true });
+  }
+  const grown = await control.changeSpec((spec) =>
+    withMembers(spec, ({ numbers, next }) => ({ numbers: [...new Set([...numbers, number])], next }))
+  );
+  await control.reload();
+  const own = control.processesOf(grown).filter((each) =>
+    components[each.kind].per === "store member" && each.number === number
+  );
+  await componentsReady(control, own.map(({ name }) => name), deadline - platform.clock.monotonic());
+  const timeoutMs = deadline - platform.clock.monotonic();
+  if (learner || await poll(platform, { timeoutMs, intervalMs }, () => promoted(store, member.id))) return member.id;
+  throw notReadyError(`${member.id} has not caught up with the others: it is a learner`, {
+    hint: "deno task cluster status shows it; member remove undoes it",
+  });
+}
+
+/**
+ * Puts a new member in the place of `name`, whose data stay where they are. The new one has a new number, since the
+ * others remember the old one's votes. It joins before the old one leaves, so the store never tolerates fewer failures
+ * than before. The successor is recorded first: repeating an interrupted call finishes it.
+ * @returns the successor's name
+ */
+export async function replaceMember(control: ClusterControl, name: string, waitMs: number): Promise<string> {
+  return await withMembership(control, async (store, spec) => {
+    const members = await membersByQuorum(spec, store);
+    const old = members.find(({ id }) => id === name);
+    const file = `members/${encodeURIComponent(name)}.successor`;
+    const record = (successor: Successor) => writeRecord(control, file, successor);
+    const recorded = await readRecord<Successor>(control, file).catch(() => null);
+    if (old === undefined && recorded?.done === true) return storeName(recorded.number);
+    const learner = old?.isLearner ?? recorded?.learner;
+    if (learner === undefined) {
+      const hint = `its members are ${members.map(({ id }) => id).join(", ")}`;
+      throw failedError(`The store has no member "${name}"`, { hint });
+    }
+    // A recorded successor that is no member has never joined, or was removed since and cannot come back.
+    const hasJoined = recorded !== null && members.some(({ id }) => id === storeName(recorded.number));
+    const number = hasJoined ? recorded.number : await claimNumber(control);
+    await record({ number, learner, done: false });
+    // The store takes one learner only, and it counts for no quorum.
+    if (old !== undefined && learner) await store.membership.remove(name);
+    await joinMember(control, store, number, { learner, waitMs });
+    if (old !== undefined && !learner) await store.membership.remove(name);
+    await control.changeSpec(withoutMember(name));
+    await control.reload();
+    await record({ number, learner, done: true });
+    return storeName(number);
+  });
+}
+
+interface Successor {
+  readonly number: number;
+  readonly learner: boolean;
+  readonly done: boolean;
+}
+
+async function membersByQuorum(spec: ClusterSpec, store: Store): Promise<readonly ClusterMember[]> {
+  try {
+    return await store.membership.list();
+  } catch (cause) {
+    if (!(cause instanceof StoreError)) throw cause;
+    throw notReadyError(`The store of cluster "${spec.name}" has no quorum: ${cause.message}`, {
+      hint: `if most members have lost their data: deno task cluster recover --name ${spec.name}`,
+      cause,
+    });
+  }
+}
+
+/** Whether the running cluster's store answers a linearizable read. */
+export async function hasQuorum(control: ClusterControl): Promise<boolean> {
+  return await withRunningStore(control, (store) => store.membership.list().then(() => true, () => false));
+}
+
+/** Takes a member out, whichever it is, and ends its process and its gateway. Its data stay where they are. */
+export async function removeMember(control: ClusterControl, name: string): Promise<void> {
+  requireOneMachine(await control.readSpec());
+  await withMembership(control, async (store, spec) => {
+    // An interrupted call may have removed it from the store and not from the spec.
+    const isInSpec = storeMembers(spec).map(storeName).includes(name);
+    if (!isInSpec || (await store.membership.list()).some(({ id }) => id === name)) await store.membership.remove(name);
+  });
+  await applySpec(control, defaultWaitMs); // of another change that was interrupted
+  await markStale(control, []);
+  await control.changeSpec(withoutMember(name));
+  await applySpec(control, defaultWaitMs);
+}
+
+/** Lets a learner vote. */
+export async function promoteMember(control: ClusterControl, name: string): Promise<void> {
+  requireOneMachine(await control.readSpec());
+  await withMembership(control, (store) => store.membership.promote(name));
+}
+
+export interface MemberRow extends ClusterMember {
+  readonly leader: boolean;
+  /** Where its gateway listens; null: this cluster runs no such member. */
+  readonly endpoint: string | null;
+}
+
+export async function listMembers(control: ClusterControl): Promise<MemberRow[]> {
+  return await withMembership(control, async (store, spec) => {
+    const [members, { leaderId }] = await Promise.all([store.membership.list(), store.status()]);
+    return members.map((each) => ({ ...each, leader: each.id === leaderId, endpoint: gatewayUrl(spec, each.id) }));
+  });
+}
+
+/** @throws CliError where the roster decides on members and control planes */
+export function requireOneMachine({ name, roster }: ClusterSpec): void {
+  if (roster === undefined) return;
+  throw failedError(`The control planes and store members of cluster "${name}" come and go with its machines`, {
+    hint: "token create --control-plane adds one; leave and machine remove take one away",
+  });
+}
+
+function requireOwnMembers(spec: ClusterSpec): void {
+  if (spec.store !== undefined) {
+    throw failedError(`The store of cluster "${spec.name}" is an external etcd, which manages its own members`, {
+      hint: "etcdctl member list",
+    });
+  }
+  if (spec.allInOne === true) {
+    throw failedError(`Cluster "${spec.name}" is all-in-one: its store members have no processes of their own`, {
+      hint: `if a member's data are lost: deno task cluster recover --name ${spec.name}`,
+    });
+  }
+}
+
+/** Waits until a member has applied what the store has committed now: only then can the store spare another. */
+export async function caughtUp(
+  control: ClusterControl,
+  { name, address }: Pick<Instance, "name" | "address">,
+  timeoutMs: number,
+): Promise<void> {
+  await withRunningStore(control, async (store) => {
+    const { revision } = await store.range({ key: Uint8Array.of(0) }); // linearizable: the leader's
+    const member = connectStore({ endpoints: [address], only: true }, control.platform);
+    const isCurrent = async () => (await member.status()).revision >= revision;
+    if (await poll(control.platform, { timeoutMs, intervalMs }, isCurrent).finally(() => member.close())) return;
+    throw notReadyError(`${name} has not caught up with the others`);
+  });
+}
+
+/** Hands `work` a client of the cluster's own members. */
+export async function withStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
+  const spec = await control.readSpec();
+  const access = storeAccess(spec, (who, authority) => identityOf(spec, who, authority));
+  return await control.inDirectory(() => {
+    const store = connectStore(access, control.platform);
+    return work(store).finally(() => store.close());
+  });
+}
+
+/** @throws CliError when the cluster does not run, and for the store's errors */
+async function withRunningStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
+  await control.status();
+  return await withStore(control, work).catch((error) => {
+    throw error instanceof StoreError ? failedError(error.message, { cause: error }) : error;
+  });
+}
+
+async function withMembership<T>(
+  control: ClusterControl,
+  work: (store: Store, spec: ClusterSpec) => Promise<T>,
+): Promise<T> {
+  const spec = await control.readSpec();
+  requireOwnMembers(spec);
+  return await withRunningStore(control, (store) => work(store, spec));
+}
+
+/** False: it has not caught up yet, or there is no leader to say so. */
+async function promoted(store: Store, name: string): Promise<boolean> {
+  try {
+    await store.membership.promote(name);
+    return true;
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+    if (error.code === "NotLearner") return true; // an answer that was lost
+    if (["LearnerNotReady", "NotLeader", "NoLeader", "Unavailable"].includes(error.code)) return false;
+    throw error;
+  }
+}

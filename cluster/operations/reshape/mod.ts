@@ -1,0 +1,21 @@
+/** Changes to an existing cluster: its nodes, members and addresses, its recovery and its upgrade. */
+export { changeAddresses } from "./addresses.ts";
+export { disarmNoSpace } from "./alarms.ts";
+export { scaleControlPlanes } from "./control_planes.ts";
+export {
+  addMember,
+  type JoinOptions,
+  listMembers,
+  promoteMember,
+  removeMember,
+  replaceMember,
+  withoutMember,
+  withStore,
+} from "./members.ts";
+export { addWorkers, drainNodes, freeWorkerNumbers, removeWorkers, scaleHollowNodes, scaleWorkers } from "./nodes.ts";
+export { latestLog, recoverStore } from "./recover.ts";
+export { applySpecChange, reshape, type Reshaping, waitFor } from "./reshaping.ts";
+export { reserveRevision } from "./revision.ts";
+export { configureSchedulers } from "./schedulers.ts";
+export { openToControlPlanes, replaceListedMember } from "./several_machines.ts";
+export { replaceComponents, upgrade } from "./upgrade.ts";

@@ -1,0 +1,130 @@
+import type { Node } from "../../../api/gen/types.ts";
+import { nodes, pods } from "../../../api/resources.ts";
+import { failedError, usageError } from "../../system/mod.ts";
+import { type ClusterSpec, isReady, maxWorkers, workerName, workerNumbers, workerOf } from "../../model/mod.ts";
+import { checkCounts } from "../lifecycle/mod.ts";
+import { drain, podsOn, unlessGone } from "./drain.ts";
+import { applySpecChange, requireFirstMachine, requireReshapable, type Reshaping, waitFor } from "./reshaping.ts";
+
+/** Nodes of this machine that come and go while the cluster runs. */
+
+type Leaving = Parameters<typeof drain>[2];
+
+/** Gives the cluster so many workers: new ones take the lowest free numbers, those with the highest go first. */
+export async function scaleWorkers(reshaping: Reshaping, workers: number, leaving: Leaving): Promise<void> {
+  requireFirstMachine(reshaping);
+  const { spec, client } = reshaping;
+  checkCounts({ ...spec, workers });
+  const present = workerNumbers(spec);
+  if (workers < present.length) {
+    return await removeWorkers(
+      reshaping,
+      present.slice(workers).map((number) => workerName(spec, number)),
+      leaving,
+    );
+  }
+  await requireReshapable(reshaping);
+  const added = freeWorkerNumbers(spec, (await client.list<Node>(nodes)).items).slice(0, workers - present.length);
+  if (present.length + added.length < workers) {
+    throw failedError(`There are addresses for ${added.length} more workers: other nodes have the rest`);
+  }
+  await addWorkers(reshaping, added);
+}
+
+/** In ascending order. Machines that have joined have names and ranges too. */
+export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node>[]): number[] {
+  const taken = new Set(all.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]));
+  for (const number of workerNumbers(spec)) taken.add(workerName(spec, number));
+  return Array.from({ length: maxWorkers }, (_, i) => i + 1)
+    .filter((number) => !taken.has(workerName(spec, number)) && !taken.has(workerOf(spec, number).podCidr));
+}
+
+/** Resolves when their Nodes are Ready. */
+export async function addWorkers(reshaping: Reshaping, added: readonly number[]): Promise<void> {
+  const { spec } = reshaping;
+  const all = [...new Set([...workerNumbers(spec), ...added])].sort((a, b) => a - b);
+  await applySpecChange(reshaping, { workers: all.length, workerNumbers: all });
+  const names = added.map((number) => workerName(spec, number));
+  await nodesReady(reshaping, names);
+  reshaping.tell(added.length === 0 ? `workers: ${all.length}` : `added ${names.join(", ")}`);
+}
+
+/** Drains workers, then takes away their Nodes, processes, networks and files. Volumes of claims are the cluster's, and stay. */
+export async function removeWorkers(reshaping: Reshaping, names: readonly string[], leaving: Leaving): Promise<void> {
+  requireFirstMachine(reshaping);
+  const { spec, platform: { disk }, tell } = reshaping;
+  const present = workerNumbers(spec);
+  const known = present.map((number) => workerName(spec, number));
+  const stranger = names.find((name) => !known.includes(name));
+  if (stranger !== undefined) {
+    throw usageError(
+      `This machine has no worker "${stranger}": it has ${known.join(", ") || "none"}`,
+      { hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it" },
+    );
+  }
+  await requireReshapable(reshaping);
+  await drain(reshaping, names, leaving);
+  // Containers outlive their kubelet, so it has to end them first: those of static pods and DaemonSets too.
+  const directoryOf = (name: string) => `${reshaping.directory}/data/kubelet-${name}`;
+  for (const name of names) {
+    const manifests = `${directoryOf(name)}/manifests`;
+    if ((await disk.list(manifests).catch(() => [])).length === 0) continue;
+    const kept = `${reshaping.directory}/manifests-${name}-${reshaping.platform.random.uuid().slice(0, 8)}`;
+    await disk.rename(manifests, kept);
+    tell(`the files of ${name}'s static pods are kept in ${kept}`);
+  }
+  await waitFor(reshaping, async () => {
+    await deleteNodes(reshaping, names);
+    for (const name of names) {
+      const left = await disk.directories(`${directoryOf(name)}/pods`).catch(() => []);
+      if (left.length > 0) return `${left.length} pods of ${name} have not ended`;
+    }
+    return null;
+  });
+  const staying = present.filter((number) => !names.includes(workerName(spec, number)));
+  await applySpecChange(reshaping, { workers: staying.length, workerNumbers: staying });
+  tell(`removed ${names.join(", ")}`);
+}
+
+export async function scaleHollowNodes(reshaping: Reshaping, hollowNodes: number, leaving: Leaving): Promise<void> {
+  requireFirstMachine(reshaping);
+  const { spec, tell } = reshaping;
+  checkCounts({ ...spec, hollowNodes });
+  await requireReshapable(reshaping);
+  const names = Array.from({ length: Math.max(spec.hollowNodes, hollowNodes) }, (_, i) => `hollow-${i + 1}`);
+  await drain(reshaping, names.slice(hollowNodes), leaving);
+  await deleteNodes(reshaping, names.slice(hollowNodes));
+  await applySpecChange(reshaping, { hollowNodes });
+  await nodesReady(reshaping, names.slice(spec.hollowNodes));
+  tell(`simulated nodes: ${hollowNodes}`);
+}
+
+/** Any node of the cluster. */
+export async function drainNodes(reshaping: Reshaping, names: readonly string[], leaving: Leaving): Promise<void> {
+  for (const name of names) {
+    await reshaping.client.get(nodes, name).catch((error) => {
+      unlessGone(error);
+      throw usageError(`There is no node "${name}"`, { hint: "kubectl get nodes" });
+    });
+  }
+  await drain(reshaping, names, leaving);
+  reshaping.tell(`drained; kubectl uncordon ${names.join(" ")} makes them schedulable again`);
+}
+
+/** The Nodes first, or DaemonSets would make their pods again. */
+async function deleteNodes(reshaping: Reshaping, names: readonly string[]): Promise<void> {
+  const { client } = reshaping;
+  for (const name of names) await client.delete(nodes, name).catch(unlessGone);
+  for (const { metadata: { name = "", namespace, deletionTimestamp } = {} } of await podsOn(reshaping, names)) {
+    if (deletionTimestamp === undefined) await client.delete(pods, name, namespace).catch(unlessGone);
+  }
+}
+
+async function nodesReady(reshaping: Reshaping, names: readonly string[]): Promise<void> {
+  await waitFor(reshaping, async () => {
+    const { items } = await reshaping.client.list<Node>(nodes);
+    const ready = new Set(items.filter(isReady).map(({ metadata }) => metadata?.name));
+    const late = names.find((name) => !ready.has(name));
+    return late === undefined ? null : `${late} was added, but is not Ready yet`;
+  });
+}

@@ -1,0 +1,129 @@
+import { DiskError, type Platform } from "../../../platform/mod.ts";
+import { inspectMember, type MemberHealth, readSurvivor, StoreError } from "../../../store/mod.ts";
+import { reserveRevision } from "./revision.ts";
+import { finishExchange } from "../lifecycle/mod.ts";
+import { dataDirectory, lockLifecycle, requireSpec } from "../../directory/mod.ts";
+import { failedError } from "../../system/mod.ts";
+import { askStatus, liveControl, stopProcesses } from "../control/mod.ts";
+import { problemPath } from "../../host/store/mod.ts";
+import { hasQuorum } from "./members.ts";
+import { type ClusterSpec, otherMachines, storeMembers, storeName } from "../../model/mod.ts";
+import { requireOthersStopped } from "../machines/mod.ts";
+import { installStaged, memberDirectory, reseedStore, storeIdOf, watermarkOf } from "../../host/store_client/mod.ts";
+
+/** Disaster recovery: a new store from one member's data, as etcd's `--force-new-cluster` makes one. */
+
+export interface Recovered {
+  readonly survivor: string;
+  readonly keys: number;
+  readonly revision: number;
+  readonly setAside: readonly string[];
+}
+
+type Member = MemberHealth & { readonly name: string };
+
+/** How long containers may take to end, when a cluster without quorum is stopped for its recovery. */
+const containerGraceMs = 2_000;
+
+/**
+ * Leaves the cluster stopped, unless there was nothing to do. A refusal changes nothing.
+ * @param from the survivor; undefined: the member with the most recent log
+ * @returns null when no member has lost its data, as after an earlier call that was interrupted late
+ */
+export async function recoverStore(
+  name: string,
+  from: string | undefined,
+  platform: Platform,
+): Promise<Recovered | null> {
+  const root = dataDirectory(name);
+  const { disk } = platform;
+  using _lock = await lockLifecycle(name);
+  await finishExchange(name, platform);
+  const spec = await requireSpec(name);
+  const names = requireMembers(spec, from);
+  const runs = await askStatus(name, platform) !== null;
+  if (!runs) { for (const member of names) await installStaged(disk, root, spec, member); }
+  const members = await inspect(spec, platform);
+  const serves = runs && await hasQuorum(liveControl(name, platform));
+  // Among several machines, what is lost is the others.
+  if (!serves && otherMachines(spec).some(({ members }) => members.length > 0)) {
+    await requireOthersStopped(spec, platform);
+  } else if (!isNeeded(spec, members, from, serves)) return null;
+  chooseSurvivor(spec, members, from);
+  await stopProcesses(name, platform, containerGraceMs);
+  const survivor = chooseSurvivor(spec, await inspect(spec, platform), from); // logs grow until the members end
+  try {
+    const state = await readSurvivor(
+      logOf(spec, survivor, platform),
+      (saved) => reserveRevision(saved, platform.clock),
+    );
+    const setAside = await reseedStore(disk, root, state);
+    for (const member of names) await disk.remove(problemPath(root, member));
+    return { survivor, keys: state.keys, revision: state.revision, setAside };
+  } catch (cause) {
+    if (!(cause instanceof StoreError || cause instanceof DiskError)) throw cause;
+    throw failedError(cause.message, { hint: "no data were deleted: repeat the command", cause });
+  }
+}
+
+function requireMembers(spec: ClusterSpec, from: string | undefined): string[] {
+  const names = spec.store === undefined ? storeMembers(spec).map(storeName) : [];
+  if (names.length === 0) {
+    const where = spec.store === undefined ? "on the machine that it has joined" : "an etcd, which has its own tools";
+    throw failedError(`Cannot recover cluster "${spec.name}": its store is ${where}`);
+  }
+  if (from === undefined || names.includes(from)) return names;
+  throw failedError(`The store has no member "${from}"`, { hint: `its members are ${names.join(", ")}` });
+}
+
+/** The most recent log of a stopped store. It has every acknowledged write. @throws CliError without an intact majority */
+export async function latestLog(spec: ClusterSpec, platform: Platform): Promise<ReturnType<typeof logOf>> {
+  const members = await inspect(spec, platform);
+  const intact = members.filter(({ problem }) => problem === null);
+  if (intact.length * 2 <= members.length) {
+    throw failedError(members.flatMap(({ problem }) => problem ?? []).join(". "), {
+      hint: `deno task cluster recover --name ${spec.name}`,
+    });
+  }
+  return logOf(spec, chooseSurvivor(spec, intact, undefined), platform);
+}
+
+function logOf(spec: ClusterSpec, member: string, { disk }: Platform): Parameters<typeof readSurvivor>[0] {
+  const directory = memberDirectory(dataDirectory(spec.name), member);
+  return { disk, directory, identity: { clusterId: storeIdOf(spec), memberId: member } };
+}
+
+async function inspect(spec: ClusterSpec, platform: Platform): Promise<Member[]> {
+  const members: Member[] = [];
+  for (const name of storeMembers(spec).map(storeName)) {
+    const watermark = await watermarkOf(platform.disk, dataDirectory(spec.name), spec, name);
+    members.push({ name, ...await inspectMember(logOf(spec, name, platform), watermark) });
+  }
+  return members;
+}
+
+/** @throws CliError where `member replace` does the job, which loses nothing and needs no restart */
+function isNeeded(spec: ClusterSpec, members: readonly Member[], from: string | undefined, serves: boolean): boolean {
+  const damaged = members.filter(({ problem }) => problem !== null);
+  if (from !== undefined && !serves) return true;
+  const [first] = damaged;
+  if (first === undefined) return false;
+  if (spec.allInOne === true || (!serves && damaged.length * 2 >= members.length)) return true;
+  throw failedError(`The store of cluster "${spec.name}" still has a majority of its members`, {
+    hint: `while the cluster runs: deno task cluster member replace ${first.name} --name ${spec.name}`,
+  });
+}
+
+/**
+ * Chooses the member with the most recent log in Raft's order. Among a majority, that one has every acknowledged write.
+ */
+function chooseSurvivor(spec: ClusterSpec, members: readonly Member[], from: string | undefined): string {
+  const asked = members.filter(({ name }) => from === undefined || name === from);
+  const [best] = asked.flatMap(({ name, last }) => last === null ? [] : [{ name, ...last }])
+    .sort((a, b) => b.term - a.term || b.index - a.index);
+  if (best !== undefined) return best.name;
+  const reasons = asked.map(({ name, problem }) => problem ?? `The log of ${name} is empty`);
+  throw failedError(`There are no data to recover from. ${reasons.join(". ")}`, {
+    hint: `from a snapshot: deno task cluster snapshot restore --replace FILE --name ${spec.name}`,
+  });
+}

@@ -1,0 +1,22 @@
+import type { Clock } from "../../../platform/mod.ts";
+import { bumpRevision } from "../../../store/mod.ts";
+import { homeDirectory } from "../../directory/mod.ts";
+import { readTextIfPresent, withLock, writeTextAtomic } from "../../system/mod.ts";
+
+/**
+ * Chooses the first revision of a restored or recovered store, above every revision that an earlier one handed out.
+ *
+ * The revision is the time in microseconds. No store writes a million times a second, so this holds even if the earlier
+ * cluster is gone or ran in another home. The home records the last choice, for a clock that has been set back since.
+ */
+export async function reserveRevision(savedRevision: number, clock: Pick<Clock, "now">): Promise<number> {
+  const path = `${homeDirectory()}/.revision`;
+  return await withLock(`${path}.lock`, async () => {
+    const highestKnown = Math.max(savedRevision, Number(await readTextIfPresent(path)) || 0);
+    const microseconds = Math.floor(clock.now()) * 1_000;
+    const isUsable = microseconds > highestKnown && microseconds < Number.MAX_SAFE_INTEGER / 2;
+    const revision = isUsable ? microseconds : bumpRevision(highestKnown);
+    await writeTextAtomic(path, `${revision}\n`, 0o600, true);
+    return revision;
+  });
+}

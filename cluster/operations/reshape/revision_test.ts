@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { ScratchHome } from "../../testing.ts";
+import { reserveRevision } from "./revision.ts";
+
+const at = (ms: number) => ({ now: () => 1_800_000_000_000 + ms });
+
+Deno.test("reserveRevision() starts above what an earlier restore handed out, in any home", async () => {
+  const inNewHome = async (saved: number, ms: number) => {
+    using _home = new ScratchHome({});
+    return await reserveRevision(saved, at(ms));
+  };
+  const first = await inNewHome(50, 0);
+  const ofLaterBackup = await inNewHome(first + 100_000, 1_000);
+  assert.ok(ofLaterBackup > first + 100_000);
+  assert.ok(await inNewHome(50, 2_000) > ofLaterBackup + 100_000);
+});
+
+Deno.test("reserveRevision() goes on rising while the clock stands, is set back or is absurd", async () => {
+  using _home = new ScratchHome({});
+  let last = await reserveRevision(50, at(0));
+  for (const ms of [0, -86_400_000, -1_800_000_000_000, 1e13]) {
+    const next = await reserveRevision(50, at(ms));
+    assert.ok(next >= last + 1_000_000_000 && Number.isSafeInteger(next), `${next} after ${last}`);
+    last = next;
+  }
+});

@@ -1,0 +1,20 @@
+import type { ProfileSettings } from "../../../scheduler/mod.ts";
+import { replaceComponent } from "../control/mod.ts";
+import { otherMachines, processesOf } from "../../model/mod.ts";
+import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
+
+/** Starts the schedulers again with other profiles, one after the other: where there are several, one always leads. */
+export async function configureSchedulers(
+  reshaping: Reshaping,
+  schedulerProfiles: readonly ProfileSettings[],
+): Promise<void> {
+  const { spec, waitMs, tell } = reshaping;
+  await requireReshapable(reshaping);
+  await applySpecChange(reshaping, { schedulerProfiles });
+  for (const { name, kind } of processesOf(spec)) {
+    if (kind === "scheduler") await replaceComponent(reshaping, name, waitMs);
+  }
+  tell(`profiles: ${schedulerProfiles.map(({ schedulerName }) => schedulerName).join(", ")}`);
+  const others = otherMachines(spec).map(({ name }) => name);
+  if (others.length > 0) tell(`only on this machine: run the same command on ${others.join(", ")}`);
+}

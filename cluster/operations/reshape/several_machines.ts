@@ -1,0 +1,143 @@
+/** Changes to a running cluster that has, or is to have, control planes on several machines. */
+import { must } from "../../../base/assert.ts";
+import { delayVolumeBinding } from "../../host/addons/mod.ts";
+import { failedError, usageError } from "../../system/mod.ts";
+import { applySpec, markStale, replaceComponent } from "../control/mod.ts";
+import { adoptRoster, changeRoster, freeMemberPort, publishedRoster } from "../machines/mod.ts";
+import {
+  type ClusterSpec,
+  type ComponentKind,
+  controlPlaneNumbers,
+  definitionOf,
+  firstStoreMembers,
+  maxControlPlanes,
+  maxStoreNumber,
+  ownMachine,
+  portsOf,
+  rosterFormat,
+  type RosterMachine,
+  storeMembers,
+  storeName,
+  withMachine,
+  withRetired,
+} from "../../model/mod.ts";
+import { ownVersions } from "../../host/supervisor/mod.ts";
+import { caughtUp, listMembers } from "./members.ts";
+import { type Reshaping, waitFor } from "./reshaping.ts";
+
+/** The store's clients come before its members, whose new addresses they must understand. */
+const restartOrder: readonly ComponentKind[] = [
+  "controller-manager",
+  "scheduler",
+  "apiserver",
+  "etcd",
+  "store",
+  "machines",
+  "balancer",
+];
+
+/**
+ * Gives a cluster of one machine a roster, TLS ports for its members, and the `network` timers. Its control plane restarts
+ * for that, one process at a time; pods go on. It does nothing where that was done. @throws CliError
+ */
+export async function openToControlPlanes(reshaping: Reshaping, machineName: string): Promise<void> {
+  const { spec, client, waitMs, tell } = reshaping;
+  if (spec.roster === undefined) {
+    await requireExtensible(reshaping);
+    await delayVolumeBinding(client);
+    const fields = rosterFields(reshaping, machineName);
+    await reshaping.issueCertificates({ ...spec, ...fields });
+    const components = (await reshaping.status()).components.toSorted((a, b) =>
+      Number(a.role === "leader") - Number(b.role === "leader")
+    );
+    const stale = restartOrder.flatMap((kind) => components.filter((each) => each.kind === kind));
+    await markStale(reshaping, stale.map(({ name }) => name));
+    await reshaping.changeSpec((current) => ({ ...current, ...fields }));
+    for (const [i, component] of stale.entries()) {
+      await replaceComponent(reshaping, component.name, waitMs);
+      if (definitionOf(component).isRaftMember) await caughtUp(reshaping, component, waitMs);
+      await markStale(reshaping, stale.slice(i + 1).map(({ name }) => name));
+    }
+    await applySpec(reshaping, waitMs);
+    tell("restarted the control plane, whose store now listens for other machines");
+  }
+  const current = await reshaping.readSpec();
+  await waitFor(reshaping, () => publishedRoster(client, current).then(() => null, String));
+}
+
+async function requireExtensible(reshaping: Reshaping): Promise<void> {
+  const { spec } = reshaping;
+  const refuse = (reason: string, hint?: string) =>
+    failedError(`Cluster "${spec.name}" cannot have control planes on other machines: ${reason}`, { hint });
+  if (spec.store !== undefined) throw refuse("its store is an external etcd");
+  if (spec.allInOne === true) throw refuse("it is all-in-one");
+  if (spec.controlPlanes > maxControlPlanes - 2) {
+    throw refuse(`the limit is ${maxControlPlanes} in all`, "deno task cluster scale control-planes 3");
+  }
+  const { rosterFormat: known, components } = await reshaping.status();
+  if (known !== rosterFormat) throw refuse("it runs an older version", `deno task cluster upgrade --name ${spec.name}`);
+  const broken = components.find((each) => !each.ready && !definitionOf(each).isOptional);
+  if (broken !== undefined) throw refuse(`${broken.name} is not ready`, "deno task cluster status");
+  const own = storeMembers(spec).map(storeName);
+  const members = await listMembers(reshaping);
+  const odd = members.find(({ id, isLearner }) => isLearner || !own.includes(id))?.id ??
+    own.find((name) => !members.some(({ id }) => id === name));
+  if (odd !== undefined) throw refuse(`${odd} is no voter that runs here`, `deno task cluster member remove ${odd}`);
+}
+
+function rosterFields({ spec, platform: { clock, random } }: Reshaping, name: string): Partial<ClusterSpec> {
+  const address = must(spec.listen, "the cluster listens for other machines");
+  const taken = [spec.port];
+  const members = storeMembers(spec).map((number) => {
+    const port = freeMemberPort(address, taken);
+    taken.push(port);
+    return { number, port };
+  });
+  const machine: RosterMachine = {
+    id: random.uuid().slice(0, 13),
+    name,
+    address,
+    apiPort: spec.port,
+    controlPlanes: controlPlaneNumbers(spec),
+    members,
+    state: "ready",
+    isFirst: true,
+    version: ownVersions.sauropod,
+  };
+  const nextMember = spec.storeMembers?.next ?? firstStoreMembers(spec).length;
+  return {
+    version: 2,
+    timers: spec.timers === "fast" ? "network" : spec.timers,
+    machineId: machine.id,
+    roster: { format: rosterFormat, epoch: clock.now(), serial: 0, nextMember, machines: [machine] },
+  };
+}
+
+/** `member replace` in a cluster with a roster. Repeating an interrupted call waits for it. @returns the successor's name */
+export async function replaceListedMember(reshaping: Reshaping, name: string): Promise<string> {
+  const { spec, client } = reshaping;
+  const published = await changeRoster(client, ({ roster }) => {
+    const own = ownMachine({ ...spec, roster });
+    const old = own?.members.find(({ number }) => storeName(number) === name);
+    if (own === undefined || old === undefined) {
+      throw usageError(`This machine has no store member "${name}"`, { hint: "run this on the member's own machine" });
+    }
+    if (old.isRetired) return null;
+    if (roster.nextMember > maxStoreNumber) throw failedError("Cannot add a member: all its addresses were used");
+    const taken = [...portsOf(own), ...own.members.map(({ port }) => port)];
+    const members = [...own.members, { number: roster.nextMember, port: freeMemberPort(own.address, taken) }];
+    const grown = withMachine({ ...roster, nextMember: roster.nextMember + 1 }, own.id, { members });
+    return { roster: withRetired(grown, [old.number]) };
+  });
+  await adoptRoster(reshaping, published);
+  await reshaping.reload();
+  const current = await reshaping.readSpec();
+  const number = Math.max(...storeMembers(current));
+  const successor = must(reshaping.processesOf(current).find(({ name }) => name === storeName(number)), "it is listed");
+  await waitFor(reshaping, async () => {
+    const isListed = storeMembers(await reshaping.readSpec()).map(storeName).includes(name);
+    return isListed ? `${name} has not been removed from the store yet` : null;
+  }, "it goes on by itself; deno task cluster logs machines says what it waits for");
+  await caughtUp(reshaping, successor, reshaping.waitMs);
+  return successor.name;
+}

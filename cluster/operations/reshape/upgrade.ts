@@ -1,0 +1,129 @@
+import type { DaemonSet, Deployment } from "../../../api/gen/types.ts";
+import { daemonSets, deployments } from "../../../api/resources.ts";
+import { endProcesses, failedError, findOnPath, identify, killAlone } from "../../system/mod.ts";
+import {
+  askFaults,
+  endRecorded,
+  fetchDependencies,
+  launchPortForwarder,
+  launchSupervisor,
+  recordedProcesses,
+  replaceComponent,
+  requireRunning,
+  withNodeLeasesRenewed,
+} from "../control/mod.ts";
+import { type ComponentStatus, writeHandover } from "../../host/supervisor/mod.ts";
+import { dataDirectory, keepProgram, layout, requireWritable } from "../../directory/mod.ts";
+import { lockRestarts } from "../machines/mod.ts";
+import { caughtUp } from "./members.ts";
+import { announceMaintenance } from "./maintenance.ts";
+import type { Reshaping } from "./reshaping.ts";
+import { definitionOf, isRootless, isWorkerOnly } from "../../model/mod.ts";
+
+const endMs = 5_000;
+
+/**
+ * Makes a running cluster run this program, one process at a time (ADR 46). Pods go on. It stops at the first process that
+ * does not come back, so that the others of its kind keep serving.
+ * @param options.all also balancer and gate, whose end is that of every client's connection
+ */
+export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boolean }): Promise<void> {
+  const { spec, platform, tell } = reshaping;
+  const { name } = spec;
+  await prepare(reshaping);
+  await using _lock = await lockRestarts(reshaping, reshaping.waitMs);
+  const components = await replaceSupervisor(reshaping);
+  tell("supervisor");
+  await replaceComponents(reshaping, components, all);
+  if (!isWorkerOnly(spec)) await rollAddOns(reshaping);
+  if (all && isRootless(spec)) {
+    await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid]);
+    await launchPortForwarder(spec, platform);
+    tell("gate");
+  }
+}
+
+/** The rolling part of an upgrade. @param components as the previous supervisor reported them */
+export async function replaceComponents(
+  reshaping: Reshaping,
+  components: readonly ComponentStatus[],
+  all: boolean,
+): Promise<void> {
+  const { client, platform, waitMs, tell } = reshaping;
+  await using _maintenance = await announceMaintenance(reshaping);
+  for (const component of inUpgradeOrder(components)) {
+    const definition = definitionOf(component);
+    if (definition.upgrade === "on request" && !all) continue;
+    const silent = definition.renewsNodeLease && component.node !== null ? [component.node] : [];
+    await withNodeLeasesRenewed(
+      silent,
+      { ...platform, client },
+      () => replaceComponent(reshaping, component.name, waitMs),
+    );
+    if (definition.isRaftMember) await caughtUp(reshaping, component, waitMs);
+    tell(component.name);
+  }
+}
+
+/**
+ * Sorts components for an upgrade. Broken ones come first: restarting them loses nothing, and a healthy one may be the
+ * last of its kind. Servers precede their clients, as Kubernetes's skew policy requires, and each kind's leader is
+ * last, so that there is only one election.
+ */
+export function inUpgradeOrder<T extends Pick<ComponentStatus, "kind" | "role" | "ready">>(
+  components: readonly T[],
+): T[] {
+  const rank = ({ kind }: T) =>
+    definitionOf({ kind }).upgrade === "first" ? -1 : components.findIndex((each) => each.kind === kind);
+  const leads = ({ role }: T) => Number(role === "leader");
+  return components.toSorted((a, b) => Number(a.ready) - Number(b.ready) || rank(a) - rank(b) || leads(a) - leads(b));
+}
+
+/** All that can fail without harm. */
+async function prepare({ spec, platform }: Reshaping): Promise<void> {
+  const { name } = spec;
+  const { table } = await askFaults(name, null, platform);
+  if (table.links.length + table.disks.length > 0) {
+    throw failedError(`Parts of cluster "${name}" have injected faults, so restarting components is unsafe`, {
+      hint: `deno task cluster chaos heal --name ${name}`,
+    });
+  }
+  if (isRootless(spec) && await findOnPath("nsenter") === null) {
+    throw failedError("nsenter is not installed, and is needed to enter the rootless cluster's namespaces", {
+      hint: "install util-linux, or stop and start the cluster",
+    });
+  }
+  await requireWritable(dataDirectory(name));
+  await fetchDependencies(await keepProgram(name));
+}
+
+async function replaceSupervisor({ spec, platform, directory }: Reshaping): Promise<readonly ComponentStatus[]> {
+  const { components, supervisorPid } = await requireRunning(spec.name, platform);
+  const inherited = await writeHandover(directory, components);
+  const old = identify(supervisorPid);
+  // Asked in good order, it would end all components.
+  if (old !== null) await killAlone(old, endMs);
+  // It may have started one in its last moment.
+  const strays = (await recordedProcesses(directory)).filter(({ pid }) =>
+    inherited.every(({ process }) => process.pid !== pid)
+  );
+  await endProcesses(strays, endMs);
+  await launchSupervisor(spec, platform, {
+    beside: (inherited.find(({ status }) => status.ready) ?? inherited[0])?.process,
+  });
+  return components;
+}
+
+/** Restarts the add-ons, whose images are part of this program, as `kubectl rollout restart` does. It does not wait. */
+async function rollAddOns({ client, platform, tell }: Reshaping): Promise<void> {
+  const namespace = "kube-system";
+  const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
+  for (const info of [deployments, daemonSets]) {
+    for (const { metadata, spec } of (await client.list<Deployment | DaemonSet>(info, { namespace })).items) {
+      const name = metadata?.name ?? "";
+      if (spec?.template.spec?.containers.some(({ image }) => image?.startsWith("sauropod.dev/")) !== true) continue;
+      await client.patch(info, { name, namespace }, "merge", { spec: { template: { metadata: { annotations } } } });
+      tell(`${info.kind.toLowerCase()}/${name} rolls out`);
+    }
+  }
+}

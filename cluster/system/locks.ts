@@ -1,0 +1,28 @@
+import { DeadlineError, defaultWaitMs, stretched } from "./deadlines.ts";
+
+const lockPollMs = 20;
+
+/**
+ * Takes an exclusive lock on a file. It ends when the file is closed, or with the process.
+ * @param holder who else might hold it, for the error @throws DeadlineError
+ */
+export async function lockFile(path: string, holder: string, waitMs = defaultWaitMs): Promise<Deno.FsFile> {
+  const file = await Deno.open(path, { create: true, write: true, mode: 0o600 });
+  const deadline = performance.now() + stretched(waitMs);
+  try {
+    while (!await file.tryLock(true)) {
+      if (performance.now() > deadline) throw new DeadlineError(holder, stretched(waitMs));
+      await new Promise((resolve) => setTimeout(resolve, lockPollMs));
+    }
+    return file;
+  } catch (error) {
+    file.close();
+    throw error;
+  }
+}
+
+/** Runs `body` while holding an exclusive lock on a file. @throws DeadlineError */
+export async function withLock<T>(path: string, body: () => Promise<T>): Promise<T> {
+  using _lock = await lockFile(path, `another command, which holds the lock ${path}`);
+  return await body();
+}

@@ -1,0 +1,53 @@
+/** The errors, deadlines, files, locks and processes that all commands use. */
+export type { Command } from "./command.ts";
+export {
+  DeadlineError,
+  defaultWaitMs,
+  downloadMs,
+  outputWithin,
+  stretchDeadlines,
+  stretched,
+  withDeadline,
+} from "./deadlines.ts";
+export {
+  CliError,
+  type ExitCode,
+  exitCode,
+  failedError,
+  isSystemError,
+  notReadyError,
+  systemFailure,
+  usageError,
+} from "./errors.ts";
+export { entriesOf, exists, mayExist, readTextIfPresent, tryRead, writeAll, writeTextAtomic } from "./files.ts";
+export { findOnPath } from "./find_program.ts";
+export { fieldsOf } from "./json.ts";
+export { controllersOf, judgeDelegated, tryCgroup } from "./limits.ts";
+export { lockFile, withLock } from "./locks.ts";
+export {
+  allGone,
+  asProcess,
+  endProcesses,
+  identify,
+  isAlive,
+  killAlone,
+  onSignals,
+  parseProcess,
+  recordProcess,
+  residentBytes,
+  runningPids,
+  runningProcess,
+  signalProcess,
+  spawnDetached,
+} from "./processes.ts";
+export { type Account, accountOf, giveToCaller, makeCallersDirectory, sudoCaller } from "./sudo.ts";
+export {
+  absolute,
+  readBounded,
+  readUserBytes,
+  readUserFile,
+  readUserFileIfPresent,
+  requireWritableFile,
+  userText,
+  writeUserFile,
+} from "./user_file.ts";

@@ -1,0 +1,121 @@
+import { record } from "../../api/json_value.ts";
+import { type ProcessId, runningProcessOf } from "../../platform/mod.ts";
+import { exists, readTextIfPresent, tryRead, writeTextAtomic } from "./files.ts";
+import { fieldsOf } from "./json.ts";
+import type { Command } from "./command.ts";
+
+/** Finding and ending processes by pid, guarded against a pid that the kernel has given to someone else. */
+
+/** Starts a process that outlives this one, in a group of its own, with all that it says appended to `log`. */
+export function spawnDetached(
+  { program, args }: Command,
+  log: string,
+  options: Pick<Deno.CommandOptions, "cwd" | "env"> = {},
+): Deno.ChildProcess {
+  // The shell only opens the log (O_APPEND) and becomes the program: crash traces survive whoever started it.
+  return new Deno.Command("sh", {
+    args: ["-c", 'log=$1; shift; exec "$@" >>"$log" 2>&1', "sh", log, program, ...args],
+    ...options,
+    stdin: "null",
+    stdout: "null",
+    stderr: "null",
+    detached: true,
+  }).spawn();
+}
+
+/** The process with this pid, or null when there is none (or only a zombie). */
+export function identify(pid: number): ProcessId | null {
+  try {
+    return runningProcessOf(pid, Deno.readTextFileSync(`/proc/${pid}/stat`));
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound && exists("/proc/self/stat")) return null;
+  }
+  return signalProcess(pid, 0) ? { pid, startTime: "" } : null;
+}
+
+/** Every process but this one; none where there is no /proc. */
+export function runningPids(): number[] {
+  try {
+    return [...Deno.readDirSync("/proc")].map((entry) => Number(entry.name))
+      .filter((pid) => Number.isSafeInteger(pid) && pid !== Deno.pid);
+  } catch {
+    return [];
+  }
+}
+
+/** Parses a result of {@linkcode identify} from JSON. */
+export function parseProcess(text: string | null): ProcessId | null {
+  return asProcess(fieldsOf(text));
+}
+
+export function asProcess(value: unknown): ProcessId | null {
+  const { pid, startTime } = record(value);
+  return typeof pid === "number" && typeof startTime === "string" ? { pid, startTime } : null;
+}
+
+/** Writes the file that {@linkcode runningProcess} reads. */
+export async function recordProcess(path: string, process: ProcessId | null): Promise<void> {
+  await writeTextAtomic(path, JSON.stringify(process) + "\n");
+}
+
+/** The process that a file names, if it still runs. */
+export async function runningProcess(path: string): Promise<ProcessId | null> {
+  const process = parseProcess(await readTextIfPresent(path));
+  return process !== null && isAlive(process) ? process : null;
+}
+
+/** SIGKILL to it alone: what it has started runs on. */
+export async function killAlone(process: ProcessId, withinMs: number): Promise<void> {
+  if (isAlive(process)) signalProcess(process.pid, "SIGKILL");
+  await allGone([process], withinMs);
+}
+
+export function isAlive(process: ProcessId): boolean {
+  const now = identify(process.pid);
+  return now !== null && (process.startTime === "" || now.startTime === process.startTime);
+}
+
+/** False when there is no such process. A negative pid names a process group. Signal 0 only asks. */
+export function signalProcess(pid: number, signal: Deno.Signal | 0): boolean {
+  try {
+    // Deno's types know names only; its runtime takes 0 as kill(2) does.
+    Deno.kill(pid, signal as Deno.Signal);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** SIGTERM to all (each is a process group's leader), SIGKILL to those still there after `graceMs`. */
+export async function endProcesses(processes: readonly ProcessId[], graceMs: number): Promise<void> {
+  const signalAll = (signal: Deno.Signal) => {
+    for (const process of processes) {
+      if (isAlive(process) && !signalProcess(-process.pid, signal)) signalProcess(process.pid, signal);
+    }
+  };
+  signalAll("SIGTERM");
+  signalAll("SIGCONT"); // A paused process cannot handle the first.
+  if (await allGone(processes, graceMs)) return;
+  signalAll("SIGKILL");
+  await allGone(processes, graceMs);
+}
+
+export async function allGone(processes: readonly ProcessId[], withinMs: number): Promise<boolean> {
+  const deadline = performance.now() + withinMs;
+  for (;;) {
+    if (!processes.some(isAlive)) return true;
+    if (performance.now() > deadline) return false;
+    await new Promise((resolve) => setTimeout(resolve, 10));
+  }
+}
+
+/** Memory that belongs to this process: its proportional share of what it maps (PSS), in bytes; 0 where unknown. */
+export function residentBytes(pid: number): number {
+  return Number(/^Pss:\s+(\d+) kB/m.exec(tryRead(`/proc/${pid}/smaps_rollup`) ?? "")?.[1] ?? 0) * 1024;
+}
+
+/** Handles signals until the result is disposed of. By default those that ask a process to end. */
+export function onSignals(handler: () => void, signals: readonly Deno.Signal[] = ["SIGINT", "SIGTERM"]): Disposable {
+  for (const signal of signals) Deno.addSignalListener(signal, handler);
+  return { [Symbol.dispose]: () => signals.forEach((signal) => Deno.removeSignalListener(signal, handler)) };
+}

@@ -1,0 +1,77 @@
+import { TextFileError, textOfFile } from "../../base/text_file.ts";
+import { readUpTo } from "../../platform/async/mod.ts";
+import { isSystemError, systemFailure, usageError } from "./errors.ts";
+import { mayExist } from "./files.ts";
+
+/** The largest configuration, manifest or certificate that is read. */
+export const maxUserFileBytes = 64 * 1024 * 1024;
+
+/** The bytes of a file that a user has named; it may be a pipe. @throws CliError with the file and the reason */
+export async function readUserBytes(path: string): Promise<Uint8Array> {
+  try {
+    return await readBounded((await Deno.open(path)).readable, path);
+  } catch (cause) {
+    if (!isSystemError(cause)) throw cause;
+    throw usageError(`Cannot read ${path}: ${systemFailure(cause).reason}`, { cause });
+  }
+}
+
+/** @param name of the source, for the error @throws CliError beyond {@linkcode maxUserFileBytes} */
+export async function readBounded(source: ReadableStream<Uint8Array>, name: string): Promise<Uint8Array> {
+  const bytes = await readUpTo(source, maxUserFileBytes);
+  if (bytes !== null) return bytes;
+  throw usageError(`Cannot read ${name}: it is larger than ${maxUserFileBytes / 2 ** 20} MiB`);
+}
+
+/** The text of a file that somebody wrote and named to us. @throws CliError with the file, the line and the reason */
+export async function readUserFile(path: string): Promise<string> {
+  return userText(await readUserBytes(path), path);
+}
+
+/** The same of bytes that have been read. @param path of the source, for the error */
+export function userText(bytes: Uint8Array, path: string): string {
+  try {
+    return textOfFile(bytes);
+  } catch (cause) {
+    if (!(cause instanceof TextFileError)) throw cause;
+    throw usageError(`Cannot use ${path}, ${cause.message}`, { cause });
+  }
+}
+
+/** The same, or null when there is no such file. */
+export async function readUserFileIfPresent(path: string): Promise<string | null> {
+  return await mayExist(path) ? await readUserFile(path) : null;
+}
+
+/** Writes a file that a user has named. What was there is replaced only once all is written. */
+export async function writeUserFile(path: string, content: ReadableStream<Uint8Array>): Promise<void> {
+  const present = await Deno.stat(path).catch(() => null);
+  // A pipe or a device has no content to lose, and must not be replaced.
+  if (present !== null && !present.isFile) return await Deno.writeFile(path, content);
+  const target = present === null ? path : await Deno.realPath(path);
+  const temporary = `${target}.${crypto.randomUUID().slice(0, 8)}.tmp`;
+  try {
+    await Deno.writeFile(temporary, content, { createNew: true, ...(present?.mode ? { mode: present.mode } : {}) });
+    await Deno.rename(temporary, target);
+  } catch (error) {
+    await Deno.remove(temporary).catch(() => {});
+    throw error;
+  }
+}
+
+/** For a file that is written only after long work. Changes nothing. @throws CliError when it could not be written */
+export async function requireWritableFile(path: string): Promise<void> {
+  try {
+    const present = await Deno.stat(path).catch(() => null);
+    if (present === null) {
+      await Deno.writeFile(path, new Uint8Array(), { createNew: true }).then(() => Deno.remove(path));
+    } else if (present.isFile || present.isDirectory) (await Deno.open(path, { append: true })).close();
+  } catch (cause) {
+    throw usageError(`Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
+  }
+}
+
+/** For a command that changes its working directory before it uses the path. */
+export function absolute<T extends string | undefined>(path: T): T | string {
+  return path === undefined || path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
+}

@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { utf8 } from "../../base/bytes.ts";
+import { ScratchHome } from "../testing.ts";
+import { readBounded, writeUserFile } from "./user_file.ts";
+
+Deno.test("readBounded() refuses a source without end", async () => {
+  const endless = new ReadableStream<Uint8Array>({ pull: (into) => into.enqueue(new Uint8Array(2 ** 20)) });
+  await assert.rejects(readBounded(endless, "it"), /Cannot read it: it is larger than 64 MiB/);
+});
+
+Deno.test("writeUserFile() keeps the former content when the new one breaks off", async () => {
+  using home = new ScratchHome({ archive: "former" });
+  async function* breaksOff() {
+    yield utf8("half");
+    throw new Error("broken");
+  }
+  await assert.rejects(writeUserFile(`${home.path}/archive`, ReadableStream.from(breaksOff())), /broken/);
+  assert.deepEqual(home.files(), { archive: "former" });
+  await writeUserFile(`${home.path}/archive`, ReadableStream.from([utf8("whole")]));
+  assert.deepEqual(home.files(), { archive: "whole" });
+});

@@ -1,0 +1,26 @@
+import type { Why } from "../../scheduler/mod.ts";
+import { askComponent } from "../host/supervisor/mod.ts";
+import { type ClusterSpec, instancesOfKind } from "../model/mod.ts";
+
+/**
+ * Returns the settings that all schedulers of a cluster, and a replay, must agree on. One seed suffices, because pods'
+ * UIDs supply the randomness.
+ */
+export function schedulingOf({ schedulerProfiles, featureGates = [] }: ClusterSpec) {
+  return {
+    profiles: schedulerProfiles ?? [{ schedulerName: "default-scheduler" }],
+    gangs: featureGates.includes("GangScheduling"),
+    seed: 1,
+  };
+}
+
+/** Null: none of the schedulers knows the pod. @param pod `namespace/name` */
+export async function askWhy(spec: ClusterSpec, pod: string): Promise<Why | null> {
+  const answers: Why[] = [];
+  for (const { name } of instancesOfKind(spec, "scheduler")) {
+    const text = await askComponent(spec.name, name, `/why?${new URLSearchParams({ pod })}`);
+    if (text !== null) answers.push(JSON.parse(text));
+  }
+  // All know the cluster; the one that led then knows the decision.
+  return answers.sort((a, b) => (b.decision?.at ?? 0) - (a.decision?.at ?? 0))[0] ?? null;
+}
