@@ -28,7 +28,7 @@ import {
   retainReplicasLabel,
   uniqueName,
 } from "./core/names.ts";
-import { isKept } from "./core/ownership.ts";
+import { isCopyOf, isKept } from "./core/ownership.ts";
 import { manifestOf, originOf } from "./core/render.ts";
 import { type ApplyResult, memberStatus, workStatus } from "./core/work_status.ts";
 import { type Hub, isWorkOf } from "./hub.ts";
@@ -148,7 +148,7 @@ class Executor {
     if (object !== undefined && isKept(object, this.#hub.id)) {
       object = await this.#objects.adopt(kind.info, object, originOf(manifest));
     }
-    const isOurs = object !== undefined && originOf(object) === originOf(manifest);
+    const isOurs = object !== undefined && isCopyOf(object, manifest);
     const conflict = object === undefined || isOurs ? undefined : await this.#objects.conflictWith(object, manifest);
     if (object !== undefined && conflict !== undefined) {
       // A namespace is shared with the member, which keeps it as it is. One that is terminating has to be created again.
@@ -197,7 +197,7 @@ class Executor {
     // A Work that was not written for this Cluster is only deleted, so that `status` reports its object.
     const isOwn = isWorkOf(work, this.#member.cluster) && originOf(manifest) !== undefined;
     const object = isOwn ? await this.#objects.get(info, manifest) : undefined;
-    if (object !== undefined && originOf(object) === originOf(manifest) && !isDeleted(object)) {
+    if (object !== undefined && isCopyOf(object, manifest) && !isDeleted(object)) {
       const preserves = work.spec.preserveResourcesOnDeletion === true;
       const dependent = preserves ? undefined : await this.#dependentOf(work, object);
       if (dependent === "changing") return this.#queue.addAfter(name, driftRepairMs);

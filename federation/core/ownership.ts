@@ -28,7 +28,14 @@ export function isPropagatedCopy({ metadata }: Readonly<KubeObject>): boolean {
 
 /** Whether the hub has spared the object for the sake of another. A new template of its name takes it over. */
 export function isKept(object: Readonly<KubeObject>, hubId: string): boolean {
-  return hubOf(object) === hubId && object.metadata?.annotations?.[keptAnnotation] !== undefined;
+  return isPropagatedCopy(object) && hubOf(object) === hubId &&
+    object.metadata?.annotations?.[keptAnnotation] !== undefined;
+}
+
+/** Whether an object was made from the manifest's template. Removing its label makes it the member's own. */
+export function isCopyOf(object: Readonly<KubeObject>, manifest: Readonly<KubeObject>): boolean {
+  const [origin, wanted] = [object, manifest].map(({ metadata }) => metadata?.annotations?.[templateUidAnnotation]);
+  return isPropagatedCopy(object) && origin === wanted;
 }
 
 /** Names the program that manages an object which the manifest would overwrite. Hubs that mark their objects are left out. */

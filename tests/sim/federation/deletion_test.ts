@@ -192,6 +192,19 @@ Deno.test("an object leaves a member only on a user's intent", async (t) => {
     await hub.until(async () => await ownerOf("hub") === "us");
   });
 
+  await t.step("an object whose label karmada.io/managed was removed is neither overwritten nor deleted", async () => {
+    const place = { namespace: "default", name: "released" };
+    await hub.client.create<ConfigMap>(configMaps, { metadata: place, data: { owner: "hub" } });
+    await policy("default", configMaps, place.name);
+    await hub.until(async () => await live(configMaps, place.name, "default") !== undefined);
+    const change = { metadata: { labels: { "karmada.io/managed": null } }, data: { owner: "member" } };
+    await member.patch(configMaps, place, "merge", change);
+    await hub.clock.advance("3s");
+    await hub.client.delete(configMaps, place.name, "default");
+    await hub.clock.advance("1s");
+    equal((await live<ConfigMap>(configMaps, place.name, "default"))?.data?.["owner"], "member");
+  });
+
   await t.step("a deleted Work of a template without a policy is made again, and changes nothing", async () => {
     await deploy("works");
     await hub.client.delete(propagationPolicies, "web", "works");
