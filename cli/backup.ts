@@ -9,6 +9,7 @@ import { absolute, mayExist, notReadyError, usageError } from "../cluster/system
 import { contextName } from "../cluster/host/kubeconfig/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
+import { hasUserContext } from "../cluster/operations/lifecycle/mod.ts";
 import { megabytes, note, ok } from "./output.ts";
 import { told } from "./snapshot.ts";
 import { fetchImages, onInterrupt, show } from "./up.ts";
@@ -53,5 +54,6 @@ export async function restore(
     });
   }
   const seconds = (performance.now() / 1000).toFixed(2);
-  ok(`${done} in ${seconds} s. kubectl context: ${contextName(restored.spec)}`);
+  const context = hasUserContext(restored.spec) ? ` kubectl context: ${contextName(restored.spec)}` : "";
+  ok(`${done} in ${seconds} s.${context}`);
 }

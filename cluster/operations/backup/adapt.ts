@@ -67,7 +67,7 @@ async function survivingSettings(saved: ClusterSpec, { name, present, tell }: De
     // The context's name follows from it, and `kind delete cluster` must not come to own another's cluster.
     kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
     // A copy of a hub must not manage the original's members.
-    federation: isSameCluster ? present.federation : name === saved.name ? saved.federation : undefined,
+    federation: isSameCluster ? present.federation : name === saved.name ? await resumedRole(saved, tell) : undefined,
     // Kubeconfigs that were handed out stay valid.
     port: isSameCluster ? present.port : saved.port,
     backupSchedule: present !== null ? present.backupSchedule : await resumedSchedule({ ...saved, name }, tell),
@@ -165,4 +165,13 @@ async function requireFreeAddresses(spec: ClusterSpec, present: ClusterSpec | nu
     .filter((route) => Number(route.split("/")[1]) >= 16 && !own.some((range) => overlap(range, route)));
   const range = rangesOf(spec).find((each) => routed.some((route) => overlap(route, each)));
   if (range !== undefined) throw taken(range, "this machine", "ip route show table all says for what");
+}
+
+/** `federation down` deletes members, so a cluster must not become one of a later federation that has the same name. */
+async function resumedRole({ federation }: ClusterSpec, tell: Destination["tell"]): Promise<ClusterSpec["federation"]> {
+  if (federation?.role !== "member") return federation;
+  const hub = (await readSpec(federation.hub).catch(() => null))?.federation;
+  if (hub?.role === "hub" && hub.members.includes(federation.name)) return federation;
+  tell(`No hub "${federation.hub}" lists this cluster, so it stands alone. To keep it a member, restore its hub first`);
+  return undefined;
 }

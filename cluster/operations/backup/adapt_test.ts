@@ -31,3 +31,14 @@ Deno.test("adaptSpec() keeps the backup schedule in force, and never resumes one
   assert.equal(await keepAfter(withKeep(1), withKeep()), undefined);
   assert.equal(await keepAfter(withKeep(1), null), 3);
 });
+
+Deno.test("adaptSpec() keeps a cluster a member only of a hub that lists it, since federation down deletes members", async () => {
+  const federation = { role: "member", hub: "hub", name: "member2" } as const;
+  const saved = parseSpec(specText("member2", { slice: 199, federation }), "");
+  for (const members of [null, ["member1"], ["member1", "member2"]]) {
+    const hub = members && { "hub/cluster.json": specText("hub", { federation: { role: "hub", members } }) };
+    using _home = new ScratchHome(hub ?? {});
+    const restored = await adaptSpec(saved, { name: "member2", present: null, listen: undefined, tell() {} });
+    assert.deepEqual(restored.federation, members?.length === 2 ? federation : undefined);
+  }
+});

@@ -17,7 +17,7 @@ import { askStatus, liveControl } from "../control/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 import { latestLog, withStore } from "../reshape/mod.ts";
 import { appendDocument, appendStream, chunksOf, looksLikeBackup, seal } from "./archive.ts";
-import { finishExchange } from "../lifecycle/mod.ts";
+import { isRestoreUnfinished } from "../lifecycle/mod.ts";
 import { missingVolumes, requireKeys } from "./completeness.ts";
 import { runFileJob } from "./file_jobs.ts";
 import { entryNames, formatVersion, type Manifest } from "./format.ts";
@@ -43,7 +43,11 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   const { name, withImages } = request;
   using _lock = await lockLifecycle(name);
   const path = await requireTarget(request.path, name);
-  await finishExchange(name, platform);
+  if (isRestoreUnfinished(name) && await askStatus(name, platform) === null) {
+    throw notReadyError(`A restore of cluster "${name}" was interrupted`, {
+      hint: `deno task cluster start --name ${name} finishes it`,
+    });
+  }
   const spec = await requireSpec(name);
   await requireSavable(spec);
   requireKeys(spec);

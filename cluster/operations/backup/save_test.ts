@@ -14,3 +14,9 @@ Deno.test("saveCluster() refuses another file, the cluster's own directory and a
   await assert.rejects(save("b", "backup"), /external etcd/);
   assert.deepEqual(home.files(), { ...files, "a/lifecycle.lock": "", "b/lifecycle.lock": "" });
 });
+
+Deno.test("saveCluster() refuses a cluster whose restore was interrupted, which may hold the older of two states", async () => {
+  using home = new ScratchHome({ "a/cluster.json": specText("a"), "a/restore/outgoing/cluster.json": specText("a") });
+  const request = { name: "a", path: `${home.path}/backup`, withImages: false };
+  await assert.rejects(saveCluster(request, toolPlatform()), /restore of cluster "a" was interrupted/);
+});

@@ -81,6 +81,12 @@ export async function revertExchange(name: string, platform: Platform): Promise<
   await discardStaging(name, platform);
 }
 
+/** Whether a restore has committed, and its cluster has not started since. */
+export function isRestoreUnfinished(name: string): boolean {
+  const { incoming, outgoing } = pathsOf(name);
+  return exists(incoming) || exists(outgoing);
+}
+
 /** Finishes a committed exchange; otherwise does nothing. The caller holds the lifecycle lock. */
 export async function finishExchange(name: string, { disk }: Platform): Promise<void> {
   const { root, work, incoming, outgoing } = pathsOf(name);

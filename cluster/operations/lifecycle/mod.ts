@@ -17,6 +17,7 @@ export {
   discardRestore,
   discardStaging,
   finishExchange,
+  isRestoreUnfinished,
   makeStaging,
   requireExchangeable,
   revertExchange,
