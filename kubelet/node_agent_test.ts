@@ -104,3 +104,26 @@ Deno.test("an effect that keeps failing is tried again with back-off, and an Eve
   match(calls.join("\n"), /FailedSync.*the disk is on fire|the disk is on fire.*FailedSync/);
   agent.stop();
 });
+
+Deno.test("an evicted pod loses its containers and keeps its status; another failed pod keeps both", async () => {
+  const { agent, runtime, pass } = setUp();
+  const containers = ["a", "b"].map((name) => ({ name, image: "i" }));
+  const reasons = ["Evicted", "DeadlineExceeded"];
+  for (const reason of reasons) agent.podChanged(podOf(reason, { containers }));
+  await pass(5_000);
+  for (const reason of reasons) {
+    const pod = agent.findPod("n", reason);
+    agent.podChanged({ ...pod, status: { ...pod?.status, phase: "Failed", reason } });
+  }
+  await pass(60_000);
+  for (const reason of reasons) {
+    const status = agent.findPod("n", reason)?.status;
+    equal(status?.reason, reason);
+    deepEqual(status?.containerStatuses?.map(({ state }) => state?.terminated?.containerID !== undefined), [
+      true,
+      true,
+    ]);
+    equal((await runtime.listContainers(reason)).length, reason === "Evicted" ? 0 : 2, reason);
+  }
+  agent.stop();
+});

@@ -246,6 +246,19 @@ export class PodWorker {
     if (isAtRest && isPodTerminal(this.#pod)) void this.#release();
     if (wakeAtMs !== Infinity) this.#wakeAfter(wakeAtMs - clock.now());
     metrics.synced(type, (clock.monotonic() - startedAt) / 1000);
+    if (isAtRest) await this.#removeIfEvicted();
+  }
+
+  /**
+   * As in Kubernetes, an evicted pod keeps nothing on the disk, or its replacements would fill it. The removal is part of a
+   * step, so that no status is derived from half of the containers.
+   */
+  async #removeIfEvicted(): Promise<void> {
+    const isEvicted = isPodTerminal(this.#pod) && this.#pod.status?.reason === "Evicted";
+    const isStopped = this.#observed.sandboxes.length > 0 && currentSandbox(this.#observed) === undefined;
+    if (!isEvicted || !isStopped || this.#finished || !this.#status.isWritten) return;
+    await this.#release();
+    if (!this.#stopped) await this.clear();
   }
 
   #release(): Promise<void> {
