@@ -36,7 +36,7 @@ export function encryptStore(
   deps: {
     readonly ciphers: Ciphers;
     readonly random: Pick<Random, "bytes">;
-    readonly log: Log;
+    readonly log: Pick<Log, "error">;
     readonly kinds: readonly Kind[];
   },
 ): EncryptingStore {

@@ -15,4 +15,14 @@ Deno.test("cluster: encryption rotate writes every Secret with a new key, and dr
   await test.clusterOk("encryption", "rotate", "--drop-old-keys");
   assert.deepEqual((await keyNames()).map((name) => kept.some((each) => each === name)), [false]);
   assert.equal(await test.ok("get", "secret", "kept", "-o", "jsonpath={.data.key}"), btoa("value"));
+  assert.doesNotMatch(await test.clusterOk("logs", "apiserver-0"), /cannot be read/);
+
+  // A value whose key is gone stops the rotation before anything changes.
+  const path = `${test.home}/clusters/default/config/encryption.yaml`;
+  const withoutKey = (await Deno.readTextFile(path)).replace(/(?<=name: )\S+/, "another");
+  await Deno.writeTextFile(path, withoutKey);
+  const { code, stderr } = await test.cluster(["encryption", "rotate", "--drop-old-keys"]);
+  assert.equal(code, 1);
+  assert.match(stderr, /^[^{]*no key decrypts \/registry\/secrets\/default\/kept/);
+  assert.equal(await Deno.readTextFile(path), withoutKey);
 });

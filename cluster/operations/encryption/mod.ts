@@ -4,8 +4,10 @@
  */
 import { kindsWith } from "../../../api/kinds/gated.ts";
 import { encryptStore } from "../../../apiserver/mod.ts";
-import { utf8 } from "../../../base/bytes.ts";
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { loadCiphers } from "../../../platform/deno/mod.ts";
+import { type Store, StoreError } from "../../../store/mod.ts";
+import type { KeyValue } from "../../../store/types.ts";
 import { layout } from "../../directory/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import {
@@ -23,6 +25,7 @@ import { type Reshaping, waitFor, withStore } from "../reshape/mod.ts";
 import { rulesOf, withoutOldKeys, withReadKey, withWriteKey } from "../../host/apiserver/mod.ts";
 
 const pageKeys = 200;
+const encryptedPrefix = "k8s:enc:";
 
 /** @throws CliError */
 export async function rotateKey(reshaping: Reshaping, { dropsOldKeys }: { readonly dropsOldKeys: boolean }) {
@@ -33,6 +36,7 @@ export async function rotateKey(reshaping: Reshaping, { dropsOldKeys }: { readon
   if (rulesOf(text).every(({ providers }) => providers[0]?.kind === "identity")) {
     throw failedError(`${directory}/${layout.encryption} encrypts nothing: every rule begins with identity`);
   }
+  await forEachStale(reshaping, text, async () => {});
   async function distribute(next: string, done: string): Promise<void> {
     text = next;
     if (spec.roster === undefined) await applyConfiguration(reshaping, text, reshaping.waitMs);
@@ -44,7 +48,10 @@ export async function rotateKey(reshaping: Reshaping, { dropsOldKeys }: { readon
   await distribute(withReadKey(text, { name, secret }), `every apiserver can read with the new key ${name}`);
   await distribute(withWriteKey(text, name), "every apiserver writes with it");
   tell(`encrypted ${await rewrite(reshaping, text)} objects with it`);
-  if (dropsOldKeys) await distribute(withoutOldKeys(text), "removed the old keys");
+  if (!dropsOldKeys) return;
+  // An apiserver that starts replays the recent history, which has values that only the old keys decrypt.
+  await withStore(reshaping, compactAll);
+  await distribute(withoutOldKeys(text), "removed the old keys");
 }
 
 async function requireRotatable(reshaping: Reshaping): Promise<void> {
@@ -98,26 +105,59 @@ async function awaitMachines(reshaping: Reshaping): Promise<number> {
 
 /** Writes every value again that the new key has not encrypted. It works in the store, so no webhook can refuse. */
 async function rewrite(reshaping: Reshaping, text: string): Promise<number> {
-  const { spec, platform } = reshaping;
-  const deps = { ...platform, ciphers: await loadCiphers(), kinds: kindsWith(spec.featureGates) };
-  return await withStore(reshaping, async (plain) => {
+  let count = 0;
+  await forEachStale(reshaping, text, async ({ key, value, modRevision }, store) => {
+    // An object that has changed meanwhile was written with the new key.
+    const { succeeded } = await store.txn({
+      compare: [{ key, target: "mod", op: "=", value: modRevision }],
+      success: [{ kind: "put", key, value, ignoreLease: true }],
+      failure: [],
+    });
+    if (succeeded) count++;
+  });
+  return count;
+}
+
+/** Visits every value that the first key of `text` has not encrypted. @throws CliError for one that no key decrypts */
+async function forEachStale(
+  reshaping: Reshaping,
+  text: string,
+  visit: (kv: KeyValue, store: Store) => Promise<void>,
+): Promise<void> {
+  const { spec, directory, platform: { random } } = reshaping;
+  const deps = { random, log: { error() {} }, ciphers: await loadCiphers(), kinds: kindsWith(spec.featureGates) };
+  await withStore(reshaping, async (plain) => {
     const store = encryptStore(plain, rulesOf(text), deps);
     const [first, rangeEnd] = [utf8("/registry/"), utf8("/registry0")];
-    let count = 0;
     for (let from: Uint8Array = first;;) {
       const { kvs } = await store.range({ key: from, rangeEnd, limit: pageKeys });
-      for (const { key, value, modRevision } of kvs.filter(({ key }) => store.isStale(key))) {
-        // An object that has changed meanwhile was written with the new key.
-        const { succeeded } = await store.txn({
-          compare: [{ key, target: "mod", op: "=", value: modRevision }],
-          success: [{ kind: "put", key, value, ignoreLease: true }],
-          failure: [],
-        });
-        if (succeeded) count++;
+      for (const kv of kvs) {
+        if (await isUnreadable(kv, plain)) {
+          throw failedError(`Cannot rotate the key: no key decrypts ${fromUtf8(kv.key)}`, {
+            hint:
+              `no key was removed. Add the one that encrypted it to ${directory}/${layout.encryption}, and run this again`,
+          });
+        }
+        if (store.isStale(kv.key)) await visit(kv, store);
       }
       const last = kvs.at(-1);
-      if (last === undefined) return count;
+      if (last === undefined) return;
       from = Uint8Array.of(...last.key, 0);
     }
   });
+}
+
+/** The encrypting store returns an empty value if no key fits, and the stored one if no rule covers its resource. */
+async function isUnreadable({ key, value }: KeyValue, plain: Store): Promise<boolean> {
+  if (value.length > 0) return fromUtf8(value.subarray(0, encryptedPrefix.length)) === encryptedPrefix;
+  // A value may be empty in the store too.
+  return (await plain.range({ key })).kvs.some((stored) => stored.value.length > 0);
+}
+
+async function compactAll(store: Store): Promise<void> {
+  try {
+    await store.compact((await store.range({ key: utf8("/registry/") })).revision);
+  } catch (error) {
+    if (!(error instanceof StoreError && error.code === "Compacted")) throw error;
+  }
 }
