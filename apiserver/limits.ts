@@ -100,6 +100,8 @@ export const limits = {
 
   /** Default roles and bindings written in one transaction; the store takes 128 operations in one. */
   bootstrapBatch: 100,
+  /** The pause before a step of the start is repeated because the store did not respond. */
+  bootstrapRetryMs: 500,
   /** How long a request waits for the roles of a server that is starting. */
   policyWaitMs: 10_000,
   /** Verified bearer tokens remembered. */

@@ -3,7 +3,7 @@ import { isReview } from "../api/resources.ts";
 import { kinds } from "../api/kinds/mod.ts";
 import { batchPath } from "../api/batch.ts";
 import { kubernetesVersion } from "../api/version.ts";
-import { badRequest, methodNotServed } from "../api/status.ts";
+import { ApiError, badRequest, methodNotServed } from "../api/status.ts";
 import type { RequestContext } from "../platform/mod.ts";
 import { FlowSchemaStatus } from "./flowcontrol/status.ts";
 import { PolicyStatus } from "./admission/policies/status.ts";
@@ -177,7 +177,7 @@ async function start(
 ): Promise<void> {
   await parts.feed.start();
   await Promise.all([
-    createBootstrapObjects(parts).then(() => publishAuthentication(parts)),
+    untilStored(parts, state, () => createBootstrapObjects(parts).then(() => publishAuthentication(parts))),
     startRoles(parts, state),
     definitions.start(),
   ]);
@@ -189,9 +189,22 @@ async function start(
 }
 
 async function startRoles(parts: Parts, state: State): Promise<void> {
-  await reconcileRoles(parts);
+  await untilStored(parts, state, () => reconcileRoles(parts));
   parts.authorizer.setLoaded();
   state.roles = true;
+}
+
+/** Repeats an idempotent step of the start while the store is slow or has no leader. A new process would fare no better. */
+async function untilStored({ log, timers }: Parts, state: State, step: () => Promise<void>): Promise<void> {
+  for (;;) {
+    try {
+      return await step();
+    } catch (error) {
+      if (state.stopping || !(error instanceof ApiError && [429, 503, 504].includes(error.code))) throw error;
+      log.warn("Cannot create the cluster's own objects yet", { error: errorMessage(error) });
+      await timers.sleep(limits.bootstrapRetryMs);
+    }
+  }
 }
 
 function proxyNames({ config }: Parts): readonly string[] {
