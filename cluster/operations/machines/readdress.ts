@@ -30,15 +30,22 @@ export function ownAddressOf({ listen, joined }: ClusterSpec): string | undefine
   return listen ?? joined?.address;
 }
 
-/** Says that this machine has lost that address, or returns null. */
-export function addressProblem(spec: ClusterSpec): { readonly cause: string; readonly cure: string } | null {
+/** Says that this machine has lost that address, or returns null. @param present the addresses that others could reach */
+export function addressProblem(
+  spec: ClusterSpec,
+  present = addressesForOthers(),
+): { readonly cause: string; readonly cure: string } | null {
   const address = ownAddressOf(spec);
   if (address === undefined || Deno.networkInterfaces().some((each) => each.address === address)) return null;
-  const others = addressesForOthers().filter((each) => each !== spec.virtualIp);
+  const others = present.filter((each) => each !== spec.virtualIp);
   const has = others.length === 0 ? "it has none now" : `it has ${others.join(", ")}`;
+  // A machine whose address this one has taken has moved too, and one command must name both.
+  const displaced = topologyOf(spec).machines.slice(0, -1).filter((each) => others.includes(each.address ?? ""));
+  const moves = [others.length === 1 ? others[0] : "ADDRESS", ...displaced.map(({ name }) => `${name}=ADDRESS`)];
+  const taken = displaced.map((each) => `; ${each.name} had ${each.address}, so its new address is needed too`);
   return {
-    cause: `This machine no longer has ${address}, the address at which others reach it: ${has}`,
-    cure: `deno task cluster machine address ${others.length === 1 ? others[0] : "ADDRESS"} --name ${spec.name}`,
+    cause: `This machine no longer has ${address}, the address at which others reach it: ${has}${taken.join("")}`,
+    cure: `deno task cluster machine address ${moves.join(" ")} --name ${spec.name}`,
   };
 }
 
@@ -52,8 +59,12 @@ export function withAddresses(spec: ClusterSpec, moves: readonly (readonly [stri
   const { machines } = topologyOf(moved);
   const addresses = [...machines.slice(0, -1).map(({ address }) => address), ownAddressOf(moved)];
   const twice = addresses.find((address, i) => addresses.indexOf(address) !== i);
-  if (twice !== undefined) throw usageError(`Two machines cannot both have the address ${twice}`);
-  return moved;
+  if (twice === undefined) return moved;
+  const names = machines.filter((_, i) => addresses[i] === twice).map(({ name }) => name);
+  const moving = names.map((name) => `${name}=ADDRESS`).join(" ");
+  throw usageError(`Two machines cannot both have the address ${twice}: ${names.join(" and ")}`, {
+    hint: `if both have moved, name both: deno task cluster machine address ${moving} --name ${spec.name}`,
+  });
 }
 
 function withAddress(spec: ClusterSpec, name: string | null, address: string): ClusterSpec {
