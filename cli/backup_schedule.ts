@@ -39,13 +39,18 @@ export async function schedule(spec: ClusterSpec, backupSchedule: BackupSchedule
 /** A line for `status`. A backup is overdue once the next but one is due. */
 export function backupsText({ everyMs, newest }: ScheduledBackups, nowMs: number): string {
   const schedule = `Backups: every ${intervalText(everyMs)}`;
-  if (newest === null) return `${schedule}; none has been saved on this machine yet`;
+  if (newest === null) return `${schedule}; none was found on this machine`;
   const overdue = nowMs - Date.parse(newest.savedAt) > 2 * everyMs ? " (OVERDUE: see logs supervisor)" : "";
   return `${schedule}; the newest on this machine is of ${newest.savedAt}${overdue}`;
 }
 
-export async function readBackups(spec: ClusterSpec, schedule: BackupSchedule): Promise<ScheduledBackups> {
-  const last = (await scheduledBackups(spec)).at(-1);
+/** A backup from the future is not the newest. An unreadable directory is reported among the host's problems. */
+export async function readBackups(
+  spec: ClusterSpec,
+  schedule: BackupSchedule,
+  nowMs: number,
+): Promise<ScheduledBackups> {
+  const last = (await scheduledBackups(spec).catch(() => [])).findLast(({ savedAtMs }) => savedAtMs <= nowMs);
   const newest = last === undefined ? null : { file: last.path, savedAt: new Date(last.savedAtMs).toISOString() };
   return { ...schedule, newest };
 }

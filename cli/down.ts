@@ -8,7 +8,12 @@ import {
   homeDirectory,
   readSpec,
 } from "../cluster/directory/mod.ts";
-import { askSettledStatus, displacements } from "../cluster/operations/control/mod.ts";
+import {
+  askSettledStatus,
+  displacements,
+  requireInPlace,
+  runningClustersOf,
+} from "../cluster/operations/control/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { balancerUrl, type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";
 import { bad, note, ok, print, progress, table } from "./output.ts";
@@ -41,6 +46,7 @@ const containerGraceMs = 3_000;
 
 /** Ends the processes, keeps the data: `start` resumes. */
 export async function stop(spec: ClusterSpec): Promise<void> {
+  if (runningClustersOf(spec.name).original !== null) requireInPlace(spec.name);
   await stopCluster(spec.name, containerGraceMs, toolPlatform());
   ok(`stopped ${spec.name}; deno task cluster start --name ${spec.name} resumes it`);
 }

@@ -116,7 +116,13 @@ export async function statusJson(spec: ClusterSpec, platform: Platform): Promise
     metrics: instancesOf(spec).flatMap(({ name, metricsUrl: url }) => url === null ? [] : [{ component: name, url }]),
     ...(spec.machineId === undefined ? {} : { machines: await (await import("./machine.ts")).readMachines(spec) }),
     ...(spec.backupSchedule && !isWorkerOnly(spec) &&
-      { backups: await (await import("./backup_schedule.ts")).readBackups(spec, spec.backupSchedule) }),
+      {
+        backups: await (await import("./backup_schedule.ts")).readBackups(
+          spec,
+          spec.backupSchedule,
+          platform.clock.now(),
+        ),
+      }),
   };
 }
 

@@ -80,6 +80,8 @@ export const layout = {
   faults: "run/faults.json",
   /** Bytes by component that the supervisor cannot explain by the cluster's data. */
   unexplainedMemory: "run/unexplained-memory.json",
+  /** The error of the last scheduled backup. The file is absent after a success. */
+  backupFailure: "run/backup-failure",
   supervisorPid: "run/supervisor.pid",
   /** The port forwarder of a rootless cluster, which runs on the host's network. */
   forwarderPid: "run/gate.pid",

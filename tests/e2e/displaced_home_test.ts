@@ -29,6 +29,7 @@ Deno.test("cluster: a copy of a home does not touch the original, and a moved on
 
   succeeded(await run("cp", ["-a", home, copy]));
   assert.match((await inHome(copy, "start")).stderr, /is a copy of/);
+  assert.match((await inHome(copy, "stop")).stderr, /is a copy of/);
   succeeded(await inHome(copy, "down"));
   await test.clusterOk("status");
   await test.ok("get", "configmap", "kept");
@@ -45,4 +46,25 @@ Deno.test("cluster: a copy of a home does not touch the original, and a moved on
   assert.match(succeeded(await inHome(moved, "down")), /moved to \S*copy2\/default, and stays there/);
   assert.deepEqual(await processesUnder(test.home), []);
   await Deno.stat(`${copy}2/default/cluster.json`);
+});
+
+Deno.test("cluster: a cluster is still found without its run directory, and in a home that was moved and then deleted", async (t) => {
+  await using test = await TestHome.make();
+  await test.clusterOk("up", ...small);
+  await t.step("without run/", async () => {
+    await Deno.remove(`${test.home}/clusters/default/run`, { recursive: true });
+    for (const verb of ["status", "doctor"]) {
+      assert.match(
+        (await test.cluster([verb])).stdout,
+        /supervisor .*cannot be reached[^]*cluster start --name default/,
+      );
+    }
+  });
+  await t.step("moved and deleted", async () => {
+    const moved = `${test.home}/moved`;
+    await Deno.rename(`${test.home}/clusters`, moved);
+    await Deno.remove(moved, { recursive: true });
+    assert.match(succeeded(await test.cluster(["down"], { env: { SAUROPOD_HOME: moved } })), /removed default/);
+    assert.deepEqual(await processesUnder(test.home), []);
+  });
 });

@@ -5,4 +5,4 @@ export { contentOf, pack, walk } from "./pack.ts";
 export { restoreCluster, type RestoreOptions, waitForPods } from "./restore.ts";
 export { completeVolumes, readRestoredStore, type RestoredStore, seedMembers } from "./restored_store.ts";
 export { requireOutsideCluster, saveCluster } from "./save.ts";
-export { backupDirectory, scheduledBackups } from "./schedule.ts";
+export { backupDirectory, backupProblem, scheduledBackups } from "./schedule.ts";

@@ -1,14 +1,16 @@
-/** Backups that the supervisor saves by itself. Their directory is the only state, so a restart loses nothing. */
+/** Backups that the supervisor saves by itself. Their directory says when one is due, so a restart loses nothing. */
 import { basename } from "node:path";
+import { nextDelayMs } from "../../../base/backoff.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
+import { errorMessage } from "../../../base/errors.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { denoRun, homeDirectory, ownProgram } from "../../directory/mod.ts";
-import { entriesOf, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { dataDirectory, denoRun, homeDirectory, layout, ownProgram } from "../../directory/mod.ts";
+import { entriesOf, readTextIfPresent, systemFailure, tryRead, writeTextAtomic } from "../../system/mod.ts";
 import { type ClusterSpec, isWorkerOnly } from "../../model/mod.ts";
 
 const checkMs = 10_000;
-/** After a failure: each attempt pauses pods. */
-const retryMs = 600_000;
+/** The first retry is quick, for a cluster that was restarting. Later ones are rare, because each attempt pauses pods. */
+const retryBackoff = { initialMs: 15_000, maxMs: 600_000 };
 
 type Identity = Pick<ClusterSpec, "name" | "clusterId">;
 
@@ -71,7 +73,20 @@ export async function removeDrafts(spec: Identity): Promise<void> {
   for (const path of await ownFiles(spec)) if (/\.backup\.\w{8}\.tmp$/.test(path)) await Deno.remove(path);
 }
 
-/** Runs in the supervisor until `signal` aborts. Each save has a process of its own, since it blocks while it copies. */
+/** Says why the scheduled backups of a running cluster do not work, or returns null. */
+export async function backupProblem(spec: Identity): Promise<{ readonly cause: string; readonly cure: string } | null> {
+  const cure = `check that ${backupDirectory(spec)} is a writable directory with free space; ` +
+    `a failed backup is tried again within ${retryBackoff.maxMs / 60_000} minutes`;
+  const unreadable = await scheduledBackups(spec).then(() => null, systemFailure);
+  if (unreadable !== null) return { cause: `The scheduled backups cannot be read: ${unreadable.reason}`, cure };
+  const failure = tryRead(`${dataDirectory(spec.name)}/${layout.backupFailure}`);
+  return failure === null ? null : { cause: `The last scheduled backup failed: ${failure}`, cure };
+}
+
+/**
+ * Runs in the supervisor, whose working directory is the cluster's, until `signal` aborts. Each save has a process of its
+ * own, since it blocks while it copies.
+ */
 export async function runBackupSchedule(
   readSpec: () => ClusterSpec,
   signal: AbortSignal,
@@ -82,14 +97,22 @@ export async function runBackupSchedule(
     if (!spec.backupSchedule || isWorkerOnly(spec) || spec.isRemoved === true) return;
     if (!isDue(await scheduledBackups(spec), spec.backupSchedule.everyMs, clock.now())) return;
     const { program, args } = denoRun(ownProgram, [], ownProgram.file("cluster/entry/scheduled_backup.ts"), spec.name);
-    const { success, stderr } = await new Deno.Command(program, { args: [...args], signal }).output();
-    if (!success) throw new Error(fromUtf8(stderr).trim());
+    const { success, code, stderr } = await new Deno.Command(program, { args: [...args], signal }).output();
+    if (!success) throw new Error(fromUtf8(stderr).trim() || `its process ended with code ${code}`);
     log.info("saved a scheduled backup", { directory: backupDirectory(spec) });
   }
-  for (let pauseMs = checkMs; await timers.sleep(pauseMs, signal).then(() => true, () => false);) {
-    pauseMs = await saveIfDue().then(() => checkMs, (error) => {
-      if (!signal.aborted) log.error("a scheduled backup failed", { error: String(error) });
-      return retryMs;
-    });
+  let retryMs: number | undefined;
+  while (await timers.sleep(retryMs ?? checkMs, signal).then(() => true, () => false)) {
+    try {
+      await saveIfDue();
+      retryMs = undefined;
+      await Deno.remove(layout.backupFailure).catch(() => {});
+    } catch (error) {
+      if (signal.aborted) return;
+      retryMs = nextDelayMs(retryBackoff, retryMs);
+      log.error("a scheduled backup failed", { error: String(error) });
+      // The write fails on a full disk, which `status` reports by itself.
+      await writeTextAtomic(layout.backupFailure, errorMessage(error)).catch(() => {});
+    }
   }
 }

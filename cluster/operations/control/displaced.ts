@@ -28,7 +28,7 @@ export function runningClustersOf(name: string, marked = markedClusters()): Runn
   for (const cluster of marked) {
     const isSame = cluster.spec.name === name && cluster.spec.clusterId === clusterId && cluster.spec.slice === slice;
     if (wasStartedIn(cluster, directory)) own.push(cluster);
-    else if (!isIn(cluster, cluster.directory) && (isSame || cluster.namedDirectory === directory)) own.push(cluster);
+    else if (!isIn(cluster, cluster.directory) && (isSame || wasLastIn(cluster, directory))) own.push(cluster);
     else if (isSame) original = cluster.directory;
   }
   return { own, original };
@@ -107,6 +107,13 @@ export function wasStartedIn(cluster: MarkedCluster, directory: string): boolean
   } catch {
     return false;
   }
+}
+
+/** Whether the cluster was started through a link of this name, or was moved to this directory before that was deleted. */
+function wasLastIn(cluster: MarkedCluster, directory: string): boolean {
+  if (cluster.namedDirectory === directory) return true;
+  return cluster.spec.name === basename(directory) &&
+    workingDirectories(cluster).includes(`${withoutLinks(directory)} (deleted)`);
 }
 
 function isIn({ spec }: MarkedCluster, directory: string): boolean {

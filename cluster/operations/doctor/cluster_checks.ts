@@ -33,7 +33,7 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
           return ok("stopped");
         case "orphaned":
           return missing(
-            "Its supervisor is not running, so failed components are not restarted",
+            "Its supervisor is not running or cannot be reached, so failed components may not be restarted",
             `deno task cluster start --name ${name}`,
           );
         case "unresponsive":
@@ -47,7 +47,7 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
       }
     },
   },
-  ...(["clock", "address", "disk"] as const).map((name): Check<ClusterFacts> => ({
+  ...(["clock", "address", "disk", "backups"] as const).map((name): Check<ClusterFacts> => ({
     name,
     judge: ({ problems = [] }) => findingsOf(problems, name),
   })),

@@ -1,6 +1,6 @@
 /**
- * This module finds changes of the host that affect a cluster: its clock, address and disk. `status` and `doctor` both
- * report them.
+ * This module finds changes of the host that affect a cluster: its clock, address, disk and backup directory. `status`
+ * and `doctor` both report them.
  */
 import { hasCondition } from "../../../api/conditions.ts";
 import type { Lease, Node } from "../../../api/gen/types.ts";
@@ -11,13 +11,13 @@ import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
 import type { ClockStep, Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
-import type { SupervisorStatus } from "../control/mod.ts";
+import { runningClustersOf, type SupervisorStatus } from "../control/mod.ts";
 import { addressProblem } from "../machines/mod.ts";
 import { type ClusterSpec, hasOtherMachines, isWorkerOnly, topologyOf, workersOf } from "../../model/mod.ts";
 import { invalidCertificate } from "../../host/pki/mod.ts";
 
 export interface HostProblem {
-  readonly check: "clock" | "address" | "disk" | "certificates";
+  readonly check: "clock" | "address" | "disk" | "certificates" | "backups" | "supervisor";
   readonly cause: string;
   readonly cure: string;
 }
@@ -30,6 +30,10 @@ const skewMs = 90_000;
 const diskFullBytes = 16 * 1024 * 1024;
 /** The kubelets' default threshold. */
 const diskPressureBytes = 1024 ** 3;
+/** With fewer, a component cannot replace its files, and a pod cannot start. */
+const diskFullInodes = 16;
+/** The kubelets' default threshold, as a share of all inodes. */
+const diskPressureInodes = 0.01;
 const responseMs = 3_000;
 
 /** @param status null if the cluster does not run */
@@ -43,7 +47,8 @@ export async function hostProblems(
     lost && { check: "address", ...lost },
     await diskProblem(spec, status !== null, platform),
   ];
-  if (status !== null) {
+  if (status === null) found.push(supervisorProblem(spec));
+  else {
     found.push(stepProblem(status.clockStep), await certificateProblem(spec, platform));
     if (hasOtherMachines(spec) || spec.joined !== undefined) {
       const isAtWork = status.components.every(({ ready }) => ready);
@@ -55,23 +60,44 @@ export async function hostProblems(
       );
       found.push(...problems ?? [found.every((each) => each === null) ? await serverProblem(spec, platform) : null]);
     }
+    if (spec.backupSchedule && !isWorkerOnly(spec)) {
+      // The backup package is large, and most clusters have no schedule.
+      const problem = await (await import("../backup/mod.ts")).backupProblem(spec);
+      found.push(problem && { check: "backups", ...problem });
+    }
   }
   return found.filter((each) => each !== null);
 }
 
+/** The processes are found by their mark, because the files that name them may have been deleted. */
+function supervisorProblem({ name }: ClusterSpec): HostProblem | null {
+  if (runningClustersOf(name).own.length === 0) return null;
+  return {
+    check: "supervisor",
+    cause: `Processes of the cluster still run, but its supervisor has ended or cannot be reached at ${layout.control}`,
+    cure: `deno task cluster start --name ${name}`,
+  };
+}
+
 async function diskProblem(spec: ClusterSpec, isRunning: boolean, platform: Platform): Promise<HostProblem | null> {
   const directory = dataDirectory(spec.name);
-  const { freeBytes } = await platform.disk.space(directory);
-  const mayBeShort = isRunning && (freeBytes < diskPressureBytes || spec.evictionHard !== undefined);
-  const isFull = freeBytes < diskFullBytes;
+  const { freeBytes, freeFiles, totalFiles } = await platform.disk.space(directory);
+  // A file system that allocates inodes on demand reports a total of 0.
+  const hasNoInodes = totalFiles > 0 && freeFiles < diskFullInodes;
+  const lacksInodes = hasNoInodes || freeFiles < totalFiles * diskPressureInodes;
+  const mayBeShort = isRunning && (freeBytes < diskPressureBytes || lacksInodes || spec.evictionHard !== undefined);
+  const isFull = freeBytes < diskFullBytes || hasNoInodes;
   if (!isFull && !(mayBeShort && await hasDiskPressure(spec, platform))) return null;
-  const free = `${Math.floor(freeBytes / 1024 / 1024)} MB are free`;
+  const [free, remedy] = lacksInodes && freeBytes >= diskFullBytes
+    ? [`${freeFiles} inodes are free`, "delete files there"]
+    : [`${Math.floor(freeBytes / 1024 / 1024)} MB are free`, "free some space there"];
+  const next = isRunning ? "the cluster then goes on by itself" : `then deno task cluster start --name ${spec.name}`;
   return {
     check: "disk",
     cause: isFull
       ? `The disk of ${directory} is full (${free}), so writes fail`
       : `The disk of ${directory} is nearly full (${free}), so nodes have DiskPressure and take no pods`,
-    cure: "free some space there, for example with deno task cluster image rm; the cluster then goes on by itself",
+    cure: `${remedy}, for example with deno task cluster image rm; ${next}`,
   };
 }
 

@@ -24,7 +24,8 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
   if (status === "unresponsive") return { ...facts, state: status };
   const problems = await hostProblems(spec, status, platform);
   if (status === null) {
-    const isOrphaned = (await recordedProcesses(dataDirectory(name))).some(isAlive);
+    const isOrphaned = problems.some(({ check }) => check === "supervisor") ||
+      (await recordedProcesses(dataDirectory(name))).some(isAlive);
     return { ...facts, problems, state: isOrphaned ? "orphaned" : "stopped" };
   }
   return {
