@@ -1,19 +1,6 @@
 /**
  * Sauropod for programs: a highly available Kubernetes-compatible cluster, of live processes on this machine
  * (`Cluster.up`), or all of it in this isolate on virtual time (`Cluster.sim`).
- *
- * ```ts
- * import { Cluster } from "./mod.ts";
- * await using cluster = await Cluster.up({ workers: 2 });
- * console.log((await cluster.client.list(nodes)).items.length);
- *
- * await using sim = await Cluster.sim({ seed: 7 });
- * await sim.apply("examples/hello.yaml");
- * await sim.ready("deploy/hello", { within: "30s" });
- * await sim.chaos.kill({ kind: "store", leader: true });
- * await sim.clock.advance("1m");
- * console.log(sim.traceHash());
- * ```
  */
 import { type SimCluster, type SimOptions, startEnvtest, startLiveCluster, startSimCluster } from "./cluster/mod.ts";
 
@@ -41,6 +28,22 @@ function sim(options: SimOptions): Promise<SimCluster> {
   return startSimCluster(options);
 }
 
+/**
+ * Starts a cluster, which is removed at the end of the `await using` block.
+ * @example
+ * ```ts
+ * import { Cluster, resources } from "sauropod";
+ * await using cluster = await Cluster.up({ workers: 2 });
+ * console.log((await cluster.client.list(resources.nodes)).items.length);
+ *
+ * await using sim = await Cluster.sim({ seed: 7 });
+ * await sim.apply("examples/hello.yaml");
+ * await sim.ready("deploy/hello", { within: "30s" });
+ * await sim.chaos.kill({ kind: "store", leader: true });
+ * await sim.clock.advance("1m");
+ * console.log(sim.traceHash());
+ * ```
+ */
 export const Cluster: {
   readonly up: typeof startLiveCluster;
   readonly envtest: typeof startEnvtest;

@@ -1,7 +1,17 @@
 /**
  * The resources that are served: what discovery says, what keys and paths are made of. Small on purpose, so that
  * kubelet and proxy need not load schemas. Field types, required and formats live in `api/gen/`.
+ * @example
+ * ```ts
+ * import type { RestClient } from "sauropod/client";
+ * declare const client: RestClient;
+ * const web = await client.get(deployments, "web", "default");
+ * const { items } = await client.list(nodes);
+ * ```
+ * @module
  */
+
+/** A resource as discovery describes it. */
 export interface ResourceInfo {
   /** "" for the core group. */
   readonly group: string;
@@ -23,7 +33,13 @@ export interface ResourceInfo {
 
 type More = Partial<Pick<ResourceInfo, "namespaced" | "shortNames" | "categories" | "subresources">>;
 
-/** @param resource the plural @param more by default it is namespaced, and has nothing else */
+/**
+ * @param resource the plural @param more by default it is namespaced, and has nothing else
+ * @example
+ * ```ts
+ * const widgets = defineResource("example.com", "v1", "Widget", "widgets", { subresources: ["status"] });
+ * ```
+ */
 export function defineResource(
   group: string,
   version: string,
@@ -330,7 +346,13 @@ export const reviews: readonly ResourceInfo[] = [
 /** Every resource that has a path, in discovery order. */
 export const served: readonly ResourceInfo[] = withReviews(resources);
 
-/** Adds the review resources to the stored ones. Discovery lists them before autoscaling. */
+/**
+ * Adds the review resources to the stored ones. Discovery lists them before autoscaling.
+ * @example
+ * ```ts
+ * withReviews([pods]).map(({ resource }) => resource); // ["pods", "selfsubjectreviews", "tokenreviews", ...]
+ * ```
+ */
 export function withReviews(stored: readonly ResourceInfo[]): ResourceInfo[] {
   const before = stored.findIndex(({ group }) => group === "autoscaling");
   return before < 0 ? [...stored, ...reviews] : stored.toSpliced(before, 0, ...reviews);
@@ -339,21 +361,45 @@ export function withReviews(stored: readonly ResourceInfo[]): ResourceInfo[] {
 /** The preferred version of every stored resource. Code that counts or deletes all objects iterates over these. */
 export const preferred: readonly ResourceInfo[] = resources.filter((info) => info !== firstHorizontalPodAutoscalers);
 
-/** Whether it is a question that is answered rather than an object that is kept. */
+/**
+ * Whether it is a question that is answered rather than an object that is kept.
+ * @example
+ * ```ts
+ * isReview(tokenReviews); // true
+ * ```
+ */
 export function isReview(info: ResourceInfo): boolean {
   return reviews.includes(info);
 }
 
-/** `v1` or `apps/v1`. */
+/**
+ * `v1` or `apps/v1`.
+ * @example
+ * ```ts
+ * apiVersionOf(deployments); // "apps/v1"
+ * ```
+ */
 export function apiVersionOf(info: Pick<ResourceInfo, "group" | "version">): string {
   return info.group === "" ? info.version : `${info.group}/${info.version}`;
 }
 
+/**
+ * @example
+ * ```ts
+ * listKindOf(pods); // "PodList"
+ * ```
+ */
 export function listKindOf(info: Pick<ResourceInfo, "kind" | "listKind">): string {
   return info.listKind ?? `${info.kind}List`;
 }
 
-/** `/api/v1` or `/apis/apps/v1`, then `/namespaces/NS` when given, then the plural, then the name and sub-resource. */
+/**
+ * `/api/v1` or `/apis/apps/v1`, then `/namespaces/NS` when given, then the plural, then the name and sub-resource.
+ * @example
+ * ```ts
+ * pathOf(pods, "default", "web", "log"); // "/api/v1/namespaces/default/pods/web/log"
+ * ```
+ */
 export function pathOf(info: ResourceInfo, namespace?: string, name?: string, subresource?: string): string {
   let path = info.group === "" ? `/api/${info.version}` : `/apis/${info.group}/${info.version}`;
   if (info.namespaced && namespace !== undefined && namespace !== "") {

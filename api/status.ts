@@ -63,7 +63,16 @@ export interface GroupKind {
   readonly kind: string;
 }
 
-/** A failed request: carries the Status that the client gets. Made by the constructors below, or from an answer. */
+/**
+ * A failed request: carries the Status that the client gets. Made by the constructors below, or from an answer.
+ * @example
+ * ```ts
+ * declare const request: Promise<unknown>;
+ * await request.catch((error) => {
+ *   if (error instanceof ApiError) console.error(error.code, error.reason); // 403 Forbidden
+ * });
+ * ```
+ */
 export class ApiError extends Error {
   override readonly name = "ApiError";
   readonly status: Status;

@@ -28,6 +28,12 @@ interface Waiting {
  * `batchesMax` batches are under way, leaves as one request. A write that is alone is sent as it is and
  * at once, so an idle client waits for nothing. Each caller gets the answer of its own request. Reads, watches and
  * calls with a signal are handed on. Where the server does not know the path, everything is.
+ * @example
+ * ```ts
+ * import { createRestClient, type Transport } from "sauropod/client";
+ * declare const transport: Transport;
+ * const client = createRestClient(createBatchingTransport(transport), { encoding: "json", userAgent: "mine" });
+ * ```
  */
 export function createBatchingTransport(inner: Transport, batchesMax: number = limits.maxBatchesUnderWay): Transport {
   const waiting: Waiting[] = [];

@@ -2,19 +2,37 @@ import type { KubeObject } from "../api/meta.ts";
 
 export type Indexers<T> = Readonly<Record<string, (object: Readonly<T>) => readonly string[]>>;
 
-/** `namespace/name`, or `name` for what has no namespace. */
+/**
+ * `namespace/name`, or `name` for what has no namespace.
+ * @example
+ * ```ts
+ * keyOf({ metadata: { namespace: "default", name: "web" } }); // "default/web"
+ * ```
+ */
 export function keyOf(object: KubeObject): string {
   const { namespace, name } = object.metadata ?? {};
   return namespace === undefined || namespace === "" ? name ?? "" : `${namespace}/${name ?? ""}`;
 }
 
-/** For an index: the key of the object that a label names in this object's namespace, or none without the label. */
+/**
+ * For an index: the key of the object that a label names in this object's namespace, or none without the label.
+ * @example
+ * ```ts
+ * keysByLabel({ metadata: { namespace: "default", labels: { app: "web" } } }, "app"); // ["default/web"]
+ * ```
+ */
 export function keysByLabel({ metadata }: Readonly<KubeObject>, label: string): string[] {
   const name = metadata?.labels?.[label];
   return name === undefined ? [] : [`${metadata?.namespace}/${name}`];
 }
 
-/** The namespace and name in a key of {@linkcode keyOf}. */
+/**
+ * The namespace and name in a key of {@linkcode keyOf}.
+ * @example
+ * ```ts
+ * splitKey("default/web"); // { namespace: "default", name: "web" }
+ * ```
+ */
 export function splitKey(key: string): { namespace?: string; name: string } {
   const slash = key.indexOf("/");
   return slash === -1 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };

@@ -42,6 +42,15 @@ type ReviewStatus = NonNullable<TokenReview["status"]>;
  * As upstream's delegated authentication and authorization: a client certificate of the cluster's authority or a bearer
  * token (TokenReview) says who it is, a SubjectAccessReview whether they may. Answers are kept for ten seconds, a bounded
  * number of them; so many questions are under way at once, and whoever comes on top of that is told to come again.
+ * @example
+ * ```ts
+ * import type { RestClient } from "sauropod/client";
+ * import { createNodePlatform } from "sauropod/node";
+ * declare const client: RestClient, request: Request;
+ * const auth = createDelegatedAuth({ anonymous: false }, { ...createNodePlatform({ component: "mine" }), client });
+ * const attributes = { nonResourceAttributes: { verb: "get", path: "/metrics" } };
+ * const { allowed } = await auth.check({ request, peer: null }, attributes, 'get path "/metrics"');
+ * ```
  */
 export function createDelegatedAuth(
   options: DelegatedAuthOptions,

@@ -6,6 +6,13 @@ export { ApiError, errorFromBody } from "../api/status.ts";
 /**
  * No apiserver answered. `outcome` is `notSent` when no connection could be opened (nothing happened), `unknown` when a
  * write may or may not have been carried out: re-read before trying again.
+ * @example
+ * ```ts
+ * declare const write: Promise<unknown>;
+ * await write.catch((error) => {
+ *   if (error instanceof TransportError && error.outcome === "unknown") console.error("It may have been applied");
+ * });
+ * ```
  */
 export class TransportError extends Error {
   override readonly name = "TransportError";
@@ -16,32 +23,80 @@ export class TransportError extends Error {
   }
 }
 
-/** The object has gone, or never was. */
+/**
+ * The object has gone, or never was.
+ * @example
+ * ```ts
+ * declare const deletion: Promise<unknown>;
+ * await deletion.catch((error) => {
+ *   if (!isNotFound(error)) throw error;
+ * });
+ * ```
+ */
 export function isNotFound(error: unknown): boolean {
   return failureCode(error) === 404;
 }
 
-/** For `catch`: a 404 becomes null, and any other error is thrown again. */
+/**
+ * For `catch`: a 404 becomes null, and any other error is thrown again.
+ * @example
+ * ```ts
+ * import type { RestClient } from "sauropod/client";
+ * import { pods } from "sauropod/resources";
+ * declare const client: RestClient;
+ * const podOrNull = await client.get(pods, "web", "default").catch(nullIfNotFound);
+ * ```
+ */
 export function nullIfNotFound(error: unknown): null {
   if (isNotFound(error)) return null;
   throw error;
 }
 
-/** A stale resourceVersion or uid precondition: read again, decide again. */
+/**
+ * A stale resourceVersion or uid precondition: read again, decide again.
+ * @example
+ * ```ts
+ * declare const readAndUpdate: () => Promise<void>;
+ * await readAndUpdate().catch((error) => isConflict(error) ? readAndUpdate() : Promise.reject(error));
+ * ```
+ */
 export function isConflict(error: unknown): boolean {
   return failureCode(error) === 409 && failureReason(error) !== "AlreadyExists";
 }
 
+/**
+ * @example
+ * ```ts
+ * declare const creation: Promise<unknown>;
+ * await creation.catch((error) => {
+ *   if (!isAlreadyExists(error)) throw error;
+ * });
+ * ```
+ */
 export function isAlreadyExists(error: unknown): boolean {
   return failureCode(error) === 409 && failureReason(error) === "AlreadyExists";
 }
 
-/** The revision asked for is compacted: list again, then watch from there. */
+/**
+ * The revision asked for is compacted: list again, then watch from there.
+ * @example
+ * ```ts
+ * declare const nextPage: () => Promise<void>, listAgain: () => Promise<void>;
+ * await nextPage().catch((error) => isExpired(error) ? listAgain() : Promise.reject(error));
+ * ```
+ */
 export function isExpired(error: unknown): boolean {
   return failureCode(error) === 410 || failureReason(error) === "Expired" || failureReason(error) === "Gone";
 }
 
-/** Whether the failed request certainly never reached a server. */
+/**
+ * Whether the failed request certainly never reached a server.
+ * @example
+ * ```ts
+ * declare const write: () => Promise<void>;
+ * await write().catch((error) => wasNotSent(error) ? write() : Promise.reject(error));
+ * ```
+ */
 export function wasNotSent(error: unknown): boolean {
   if (error instanceof TransportError) return error.outcome === "notSent";
   if (error instanceof NetworkError) return error.notSent;

@@ -61,7 +61,14 @@ export interface EventRecorderDeps {
   readonly queuedEventsMax?: number;
 }
 
-/** A reference to `object` for {@linkcode EventRecorder.event}. */
+/**
+ * A reference to `object` for {@linkcode EventRecorder.event}.
+ * @example
+ * ```ts
+ * import { pods } from "sauropod/resources";
+ * referenceTo(pods, { metadata: { namespace: "default", name: "web" } }, "spec.containers{app}");
+ * ```
+ */
 export function referenceTo(info: ResourceInfo, object: KubeObject, fieldPath?: string): ObjectReference {
   const { namespace, name, uid, resourceVersion } = object.metadata ?? {};
   return {
@@ -96,6 +103,15 @@ interface Pending {
  * burst of 25, then one every five minutes.
  * @param source the component, and the node it runs on when it belongs to one
  * @param seriesMax to remember and queue fewer than usual
+ * @example
+ * ```ts
+ * import type { RestClient } from "sauropod/client";
+ * import { createNodePlatform } from "sauropod/node";
+ * declare const client: RestClient;
+ * const platform = createNodePlatform({ component: "mine" });
+ * const recorder = createEventRecorder({ component: "mine" }, { ...platform, client });
+ * recorder.event({ kind: "Pod", namespace: "default", name: "web" }, "Normal", "Checked", "The pod is healthy");
+ * ```
  */
 export function createEventRecorder(
   source: { readonly component: string; readonly host?: string },

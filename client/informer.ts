@@ -23,6 +23,17 @@ export interface InformerDeps {
  * whichever apiserver the client reaches; 410 means list again, and what vanished meanwhile is reported as deleted.
  * Level-triggered: handlers learn every last state, not every state. An exception in a handler, an indexer or the
  * transform is confined to its object: it is logged and recorded as an Event, and the object's next change tries again.
+ * @example
+ * ```ts
+ * import type { RestClient } from "sauropod/client";
+ * import { createNodePlatform } from "sauropod/node";
+ * import { pods } from "sauropod/resources";
+ * declare const client: RestClient;
+ * const informer = createInformer(client, pods, { namespace: "default" }, createNodePlatform({ component: "mine" }));
+ * informer.subscribe({ added: (pod) => console.log(pod.metadata?.name) });
+ * informer.start();
+ * await informer.synced;
+ * ```
  */
 export function createInformer<T extends KubeObject>(
   client: RestClient,

@@ -14,6 +14,11 @@ type Fields = Record<string, unknown>;
 /**
  * The kubeconfig with `context` (and a cluster and a user of the same name) added or replaced, and made current. What
  * else it holds stays, in its order. @param config the parsed file, or null for none
+ * @example
+ * ```ts
+ * declare const ca: string, cert: string, key: string; // PEM
+ * const kubeconfig = mergeContext(null, { name: "dev", server: "https://127.0.0.1:6443", ca, cert, key });
+ * ```
  */
 export function mergeContext(config: unknown, context: KubeContext): Fields {
   const { name, server, namespace } = context;

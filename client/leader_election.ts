@@ -61,6 +61,16 @@ export interface LeaderElection extends Component {
  * once, an expired one when it expires rather than at the next poll. Not a fence: a paused leader may write for up to
  * `leaseDurationMs - renewDeadlineMs` less its pause, so every write of a leader carries a precondition.
  * `stop` releases the Lease when held.
+ * @example
+ * ```ts
+ * import type { RestClient } from "sauropod/client";
+ * import { createNodePlatform } from "sauropod/node";
+ * declare const client: RestClient, work: (untilLost: AbortSignal) => void;
+ * const lease = { namespace: "default", name: "mine", identity: crypto.randomUUID() };
+ * const timing = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
+ * const platform = createNodePlatform({ component: "mine" });
+ * const election = runLeaderElection({ ...lease, ...timing, onStartedLeading: work }, { ...platform, client });
+ * ```
  */
 export function runLeaderElection(config: LeaderElectionConfig, deps: LeaderElectionDeps): LeaderElection {
   return new Election(config, deps);
@@ -69,6 +79,14 @@ export function runLeaderElection(config: LeaderElectionConfig, deps: LeaderElec
 /**
  * Releases the Lease on behalf of a holder that is known to be dead (its supervisor saw the process end), so that the
  * others need not wait for its expiry. Does nothing when someone else holds it. False when it was not this holder's.
+ * @example
+ * ```ts
+ * import type { RestClient } from "sauropod/client";
+ * import { createNodePlatform } from "sauropod/node";
+ * declare const client: RestClient;
+ * const { clock } = createNodePlatform({ component: "mine" });
+ * await releaseLease(client, { namespace: "default", name: "mine", holder: "replica-1" }, clock);
+ * ```
  */
 export async function releaseLease(
   client: RestClient,

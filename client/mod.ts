@@ -39,7 +39,14 @@ export { type ClosableTransport, createTransport, type TransportDeps, type Trans
 export { createWorkQueueMetrics, type WorkQueueMetrics } from "./workqueue_metrics.ts";
 export { createWorkQueue, runWorkers, type WorkQueue, type WorkQueueOptions } from "./workqueue.ts";
 
-/** Reads a kubeconfig. The YAML parser is loaded at the first call, since components read none. */
+/**
+ * Reads a kubeconfig. The YAML parser is loaded at the first call, since components read none.
+ * @example
+ * ```ts
+ * import { readFile } from "node:fs/promises";
+ * const { endpoints, tls } = await loadKubeconfig(await readFile("admin.kubeconfig", "utf8"));
+ * ```
+ */
 export async function loadKubeconfig(text: string, context?: string): Promise<ReturnType<typeof readKubeconfig>> {
   return (await import("./read_kubeconfig.ts")).readKubeconfig(text, context);
 }

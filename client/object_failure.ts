@@ -9,12 +9,29 @@ import { type EventRecorder, referenceTo } from "./events.ts";
 
 const unexpected = [TypeError, RangeError, SyntaxError, URIError, BugError, SelectorError, QuantityError];
 
-/** True for what an invalid object or a bug causes; false for a failed request, which is retried without a word. */
+/**
+ * True for what an invalid object or a bug causes; false for a failed request, which is retried without a word.
+ * @example
+ * ```ts
+ * isUnexpected(new TypeError("spec is undefined")); // true
+ * ```
+ */
 export function isUnexpected(error: unknown): boolean {
   return unexpected.some((type) => error instanceof type);
 }
 
-/** Logs an exception that working on one object has thrown, and records a Warning about that object. */
+/**
+ * Logs an exception that working on one object has thrown, and records a Warning about that object.
+ * @example
+ * ```ts
+ * import type { EventRecorder } from "sauropod/client";
+ * import { createNodePlatform } from "sauropod/node";
+ * import { pods } from "sauropod/resources";
+ * declare const recorder: EventRecorder, error: unknown;
+ * const { log } = createNodePlatform({ component: "mine" });
+ * reportFailure({ log, recorder }, pods, { metadata: { namespace: "default", name: "web" } }, error);
+ * ```
+ */
 export function reportFailure(
   { log, recorder }: { readonly log: Log; readonly recorder: EventRecorder },
   info: ResourceInfo,
@@ -27,6 +44,12 @@ export function reportFailure(
   recorder.event(referenceTo(info, object), "Warning", "ProcessingFailed", `The object may be invalid: ${error}`);
 }
 
+/**
+ * @example
+ * ```ts
+ * stackOf(new Error("failed")); // "Error: failed\n    at ..."
+ * ```
+ */
 export function stackOf(error: unknown): string {
   return error instanceof Error ? error.stack ?? String(error) : String(error);
 }

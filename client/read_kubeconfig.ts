@@ -21,8 +21,9 @@ type Access = Pick<TransportOptions, "endpoints" | "tls" | "token" | "overrides"
  * `exec` plug-ins. A token is renewed when it expires; a client certificate is read once.
  *
  * @example
- * ```ts ignore
- * const transport = createTransport(await openKubeconfig(kubeconfigHost), createNodePlatform({ component: "mine" }));
+ * ```ts
+ * import { kubeconfigHost } from "sauropod/node";
+ * const { endpoints, namespace } = await openKubeconfig(kubeconfigHost, { context: "staging" });
  * ```
  * @throws {KubeconfigError | CredentialPluginError}
  */
@@ -41,6 +42,11 @@ export async function openKubeconfig(
 /**
  * The same from the text of one self-contained kubeconfig, such as `kubectl config view --raw --flatten` prints.
  * @param context by default the current one @throws {KubeconfigError}
+ * @example
+ * ```ts
+ * import { readFileSync } from "node:fs";
+ * const { endpoints, tls } = readKubeconfig(readFileSync("admin.kubeconfig", "utf8"));
+ * ```
  */
 export function readKubeconfig(content: string, context?: string): Access {
   const selected = selectContext([parseKubeconfig(content, "the kubeconfig")], context);

@@ -1,6 +1,10 @@
 /**
  * Whether resourceVersion `a` is `b` or later. The one place outside the store and the watch cache that looks inside a
  * resourceVersion: decimal digits without leading zeros, compared as numbers of any length. "" and "0" come first.
+ * @example
+ * ```ts
+ * atLeast("10", "9"); // true
+ * ```
  */
 export function atLeast(a: string, b: string): boolean {
   const x = digits(a);
@@ -9,7 +13,13 @@ export function atLeast(a: string, b: string): boolean {
   return x >= y;
 }
 
-/** The later of two resourceVersions. */
+/**
+ * The later of two resourceVersions.
+ * @example
+ * ```ts
+ * latest("9", "10"); // "10"
+ * ```
+ */
 export function latest(a: string, b: string): string {
   return atLeast(a, b) ? a : b;
 }

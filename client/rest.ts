@@ -36,7 +36,17 @@ interface Call {
   readonly signal?: AbortSignal;
 }
 
-/** Typed access over `transport`. With `msgpack` bodies travel as msgpack both ways; patches and errors may be JSON. */
+/**
+ * Typed access over `transport`. With `msgpack` bodies travel as msgpack both ways; patches and errors may be JSON.
+ * @example
+ * ```ts
+ * import type { Transport } from "sauropod/client";
+ * import { pods } from "sauropod/resources";
+ * declare const transport: Transport;
+ * const client = createRestClient(transport, { encoding: "json", userAgent: "mine" });
+ * const { items } = await client.list(pods, { namespace: "default", labelSelector: "app=web" });
+ * ```
+ */
 export function createRestClient(transport: Transport, options: RestOptions): RestClient {
   let codec: Promise<MsgpackCodec> | null = null;
   const msgpack = () => codec ??= loadMsgpack();

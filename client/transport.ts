@@ -84,6 +84,14 @@ interface Endpoint {
  * {@linkcode TransportError} "unknown". Answers 429 and 503 that name a Retry-After are retried a bounded number of times.
  * Watches (`init.stream`) have connections of their own, but for the first ones with `http2: "only"`. An apiserver whose watches
  * are silent, or whose response is late, is probed; if it does not answer, everything under way there is ended.
+ * @example
+ * ```ts
+ * import { openKubeconfig } from "sauropod/kubeconfig";
+ * import { createNodePlatform, kubeconfigHost } from "sauropod/node";
+ * const transport = createTransport(await openKubeconfig(kubeconfigHost), createNodePlatform({ component: "mine" }));
+ * console.log(await (await transport("/version", { method: "GET", headers: {} })).json());
+ * transport.close();
+ * ```
  */
 export function createTransport(options: TransportOptions, deps: TransportDeps): ClosableTransport {
   const pool = new EndpointPool(options, deps);

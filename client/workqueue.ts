@@ -37,7 +37,16 @@ export interface WorkQueueOptions {
   readonly metrics?: WorkQueueMetrics;
 }
 
-/** @typeParam K compared as Map keys are: use strings or numbers */
+/**
+ * @typeParam K compared as Map keys are: use strings or numbers
+ * @example
+ * ```ts
+ * import { createNodePlatform } from "sauropod/node";
+ * const queue = createWorkQueue<string>(createNodePlatform({ component: "mine" }));
+ * queue.add("default/web");
+ * queue.addAfter("default/db", 5_000);
+ * ```
+ */
 export function createWorkQueue<K>(
   deps: { readonly timers: Timers; readonly clock: Clock },
   options: WorkQueueOptions = {},
@@ -177,6 +186,13 @@ class Queue<K> implements WorkQueue<K> {
 /**
  * Works the queue with `workers` concurrent calls of `process` until it is shut down. A call that rejects is logged and
  * its key added again, rate limited; one that resolves forgets the key's failures.
+ * @example
+ * ```ts
+ * import { createNodePlatform } from "sauropod/node";
+ * const platform = createNodePlatform({ component: "mine" });
+ * const queue = createWorkQueue<string>(platform);
+ * await runWorkers(queue, 4, async (key) => console.log(`Reconciling ${key}`), platform.log);
+ * ```
  */
 export async function runWorkers<K>(
   queue: WorkQueue<K>,

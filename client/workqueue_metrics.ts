@@ -23,7 +23,16 @@ export interface WorkQueueMetrics {
   show(state: QueueState): void;
 }
 
-/** @param name the label, client-go's name of the queue; one call a name and process */
+/**
+ * @param name the label, client-go's name of the queue; one call a name and process
+ * @example
+ * ```ts
+ * import { createWorkQueue } from "sauropod/client";
+ * import { createNodePlatform } from "sauropod/node";
+ * const platform = createNodePlatform({ component: "mine" });
+ * const queue = createWorkQueue<string>(platform, { metrics: createWorkQueueMetrics("widgets", platform) });
+ * ```
+ */
 export function createWorkQueueMetrics(name: string, deps: { metrics: Metrics; clock: Clock }): WorkQueueMetrics {
   const { metrics, clock } = deps;
   const labels = { name };

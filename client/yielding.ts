@@ -5,6 +5,14 @@ import type { Transport } from "./types.ts";
 /**
  * Two ways into one transport. Urgent requests never wait. The others leave in their order, few at a time while urgent ones are
  * under way: the slower the server answers, the less they take of it, and they never stand still. Callers bound how many wait.
+ * @example
+ * ```ts
+ * import { createRestClient, type Transport } from "sauropod/client";
+ * declare const transport: Transport;
+ * const { urgent, yielding } = createYieldingLanes(transport);
+ * const leaseClient = createRestClient(urgent, { encoding: "json", userAgent: "mine" });
+ * const eventClient = createRestClient(yielding, { encoding: "json", userAgent: "mine" });
+ * ```
  */
 export function createYieldingLanes(inner: Transport): { readonly urgent: Transport; readonly yielding: Transport } {
   const waiting = new Deque<() => void>();

@@ -5,6 +5,16 @@ import { errorMessage } from "../../base/errors.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import type { HttpOverrides } from "../../platform/mod.ts";
 
+/**
+ * @example
+ * ```ts
+ * import { openKubeconfig } from "sauropod/kubeconfig";
+ * import { kubeconfigHost } from "sauropod/node";
+ * await openKubeconfig(kubeconfigHost, { context: "staging" }).catch((error) => {
+ *   if (error instanceof KubeconfigError) console.error(error.message, error.hint ?? "");
+ * });
+ * ```
+ */
 export class KubeconfigError extends Error {
   override readonly name = "KubeconfigError";
   /** Advice on how to fix the problem. */

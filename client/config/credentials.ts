@@ -28,6 +28,16 @@ export interface OpenContext extends Pick<Context, "name" | "namespace" | "serve
   credentials(): Promise<Credentials>;
 }
 
+/**
+ * @example
+ * ```ts
+ * import { openKubeconfig } from "sauropod/kubeconfig";
+ * import { kubeconfigHost } from "sauropod/node";
+ * await openKubeconfig(kubeconfigHost).catch((error) => {
+ *   if (error instanceof CredentialPluginError) console.error(`Log in again: ${error.message}`);
+ * });
+ * ```
+ */
 export class CredentialPluginError extends Error {
   override readonly name = "CredentialPluginError";
 }

@@ -10,6 +10,13 @@ const outputLengthMax = 1024 * 1024;
 /** A plug-in may wait for its user to log in with a browser. */
 const pluginTimeoutMs = 300_000;
 
+/**
+ * @example
+ * ```ts
+ * import { openKubeconfig } from "sauropod/kubeconfig";
+ * const access = await openKubeconfig(kubeconfigHost);
+ * ```
+ */
 export const kubeconfigHost: KubeconfigHost = {
   defaultPaths() {
     const paths = (process.env["KUBECONFIG"] ?? "").split(delimiter).filter((path) => path !== "");

@@ -36,7 +36,14 @@ function createRandom(): Random {
   };
 }
 
-/** @param options.component named on every log line, which goes to standard error */
+/**
+ * @param options.component named on every log line, which goes to standard error
+ * @example
+ * ```ts
+ * const platform = createNodePlatform({ component: "mine", logLevel: "debug" });
+ * platform.log.info("started", { workers: 4 });
+ * ```
+ */
 export function createNodePlatform(
   options: { readonly component: string; readonly logLevel?: LogLevel },
 ): NodePlatform {
