@@ -23,8 +23,12 @@ export async function down(name: string | null): Promise<void> {
   const platform = toolPlatform();
   const failures: unknown[] = [];
   const displaced = displacements().map((each) => each.name);
-  for (const each of name === null ? new Set([...await clusterDirectories(), ...displaced]) : [checkName(name)]) {
-    if (await directoryState(each) === "absent" && !displaced.includes(each)) {
+  for (
+    const each of name === null
+      ? new Set([...await clusterDirectories(platform.disk), ...displaced])
+      : [checkName(name)]
+  ) {
+    if (await directoryState(each, platform.disk) === "absent" && !displaced.includes(each)) {
       progress(`No cluster named "${each}": nothing to remove`);
       const others = await clusterNames();
       if (others.length > 0) note(`choose one with --name: ${others.join(", ")}`);

@@ -80,7 +80,7 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   const platform = toolPlatform();
   requireOwnStore(spec);
   const path = absolute(file);
-  using _lock = await lockLifecycle(spec.name);
+  using _lock = await lockLifecycle(spec.name, platform);
   if (await askStatus(spec.name, platform) !== null) {
     throw failedError(`Cannot replace the data of cluster "${spec.name}": it runs`, {
       hint: `deno task cluster stop --name ${spec.name}`,

@@ -1,6 +1,7 @@
 /** Common ways to read and write one file on a {@linkcode Disk}. */
 
-import type { Disk, DiskFile } from "./mod.ts";
+import { fromUtf8 } from "../base/bytes.ts";
+import { type Disk, DiskError, type DiskFile } from "./mod.ts";
 
 type Opener = Pick<Disk, "open">;
 type OpenOptions = Parameters<Disk["open"]>[1];
@@ -28,4 +29,20 @@ export function writeFile(
   options: OpenOptions = { create: true, truncate: true },
 ): Promise<void> {
   return withFile(disk, path, options, (file) => file.writeAt(0, bytes));
+}
+
+/** Returns a file's text, or null if there is no such file. */
+export function textIfPresent(disk: Pick<Disk, "readFile">, path: string): Promise<string | null> {
+  return disk.readFile(path).then(fromUtf8, (error) => {
+    if (error instanceof DiskError && error.kind === "notFound") return null;
+    throw error;
+  });
+}
+
+/** Returns the names in a directory, or null if there is no directory at that path. */
+export function namesIfDirectory(disk: Pick<Disk, "list" | "stat">, path: string): Promise<string[] | null> {
+  return disk.list(path).catch(async (error) => {
+    if ((await disk.stat(path))?.isDirectory !== true) return null;
+    throw error;
+  });
 }

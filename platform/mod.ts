@@ -83,6 +83,8 @@ export interface FileInfo {
 
 /** Held until released, or until the process ends, however that comes about. */
 export interface DiskLock {
+  /** False once the locked file has been removed, even if another one has taken its path. */
+  isCurrent(): Promise<boolean>;
   release(): void;
 }
 

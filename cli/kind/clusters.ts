@@ -52,7 +52,7 @@ async function remove(kindName: string): Promise<void> {
   const cluster = await findKindCluster(kindName);
   const name = cluster?.name ?? ownNameOf(kindName);
   if (cluster === null && !await isHalfDeleted(kindName)) {
-    if (await directoryState(name) === "cluster") {
+    if (await directoryState(name, toolPlatform().disk) === "cluster") {
       note(
         `"${name}" is left alone, since it is not known as kind's: deno task cluster down --name ${name} removes it`,
       );

@@ -1,13 +1,9 @@
+import { utf8 } from "../../base/bytes.ts";
+import { poll } from "../../platform/async/mod.ts";
+import { namesIfDirectory, textIfPresent } from "../../platform/files.ts";
+import type { Disk, Platform } from "../../platform/mod.ts";
 import type { ManifestObject, NodeSettings } from "../model/mod.ts";
-import {
-  CliError,
-  defaultWaitMs,
-  entriesOf,
-  failedError,
-  lockFile,
-  readTextIfPresent,
-  writeTextAtomic,
-} from "../system/mod.ts";
+import { type CliError, DeadlineError, defaultWaitMs, failedError, stretched } from "../system/mod.ts";
 import { dataDirectory, homeDirectory, layout } from "./home.ts";
 import { isClusterName } from "./spec_file.ts";
 
@@ -41,14 +37,14 @@ export type DirectoryState =
 /** Removed last, so that a half-removed directory is still recognized. */
 export const markers: readonly string[] = [layout.creation, layout.removedSpec, layout.lifecycleLock];
 
-export async function directoryState(name: string): Promise<DirectoryState> {
-  const entries = await entriesOf(dataDirectory(name));
+export async function directoryState(name: string, disk: Disk): Promise<DirectoryState> {
+  const entries = await namesIfDirectory(disk, dataDirectory(name));
   if (entries === null) return "absent";
   const has = (entry: string) => entries.includes(entry);
   if (has(layout.removedSpec) || entries.every((entry) => isScratch(entry))) return "discardable";
   // An earlier release knows nothing of the marker, and may have started the cluster since.
-  if (!has(layout.logs) && (await readCreation(name))?.step === "prepare") return "discardable";
-  const hasAuthority = await entriesOf(`${dataDirectory(name)}/${layout.pki}`).then((files) =>
+  if (!has(layout.logs) && (await readCreation(name, disk))?.step === "prepare") return "discardable";
+  const hasAuthority = await namesIfDirectory(disk, `${dataDirectory(name)}/${layout.pki}`).then((files) =>
     files?.includes("sa.key")
   );
   return has(layout.spec) || markers.some(has) || hasAuthority === true ? "cluster" : "foreign";
@@ -59,12 +55,12 @@ function isScratch(entry: string): boolean {
 }
 
 /** Every directory that `down --all` removes, sorted: also half-made, half-removed and damaged clusters. */
-export async function clusterDirectories(): Promise<string[]> {
+export async function clusterDirectories(disk: Disk): Promise<string[]> {
   const names: string[] = [];
-  for (const name of (await entriesOf(homeDirectory()) ?? []).filter(isClusterName).sort()) {
+  for (const name of (await namesIfDirectory(disk, homeDirectory()) ?? []).filter(isClusterName).sort()) {
     // An empty directory may be anyone's.
-    if ((await entriesOf(dataDirectory(name)).catch(() => null) ?? []).length === 0) continue;
-    if (await directoryState(name) !== "foreign") names.push(name);
+    if ((await namesIfDirectory(disk, dataDirectory(name)).catch(() => null) ?? []).length === 0) continue;
+    if (await directoryState(name, disk) !== "foreign") names.push(name);
   }
   return names;
 }
@@ -76,22 +72,24 @@ export interface LifecycleLock extends Disposable {
 }
 
 /** @throws DeadlineError when another command holds it for longer than `waitMs` */
-export async function lockLifecycle(name: string, waitMs = defaultWaitMs): Promise<LifecycleLock> {
+export async function lockLifecycle(name: string, platform: Platform, waitMs = defaultWaitMs): Promise<LifecycleLock> {
   const path = `${dataDirectory(name)}/${layout.lifecycleLock}`;
-  const file = await lockFile(path, `another command that starts, stops or removes cluster "${name}"`, waitMs);
-  return {
-    // The open file keeps its inode number from being reused.
-    isCurrent: async () => (await Deno.stat(path).catch(() => null))?.ino === (await file.stat()).ino,
-    [Symbol.dispose]: () => file.close(),
-  };
+  const timeoutMs = stretched(waitMs);
+  const lock = await poll(
+    platform,
+    { timeoutMs, intervalMs: 20 },
+    () => platform.disk.tryLock(path, { shared: false }),
+  );
+  if (lock !== undefined) return { isCurrent: lock.isCurrent, [Symbol.dispose]: lock.release };
+  throw new DeadlineError(`another command that starts, stops or removes cluster "${name}"`, timeoutMs);
 }
 
 /** @throws CliError when a new cluster cannot have this name. Changes nothing. */
-export async function requireUnusedName(name: string): Promise<void> {
-  const state = await directoryState(name);
+export async function requireUnusedName(name: string, disk: Disk): Promise<void> {
+  const state = await directoryState(name, disk);
   if (state === "foreign") throw foreignDirectory(name);
   if (state !== "cluster") return;
-  const isUnfinished = await readCreation(name) !== null;
+  const isUnfinished = await readCreation(name, disk) !== null;
   throw failedError(`A cluster named "${name}" already exists`, {
     hint: isUnfinished
       ? `its creation has not finished: deno task cluster start --name ${name} finishes it, down removes it`
@@ -106,16 +104,16 @@ export function foreignDirectory(name: string): CliError {
 }
 
 /** Null: the cluster is complete. */
-export async function readCreation(name: string): Promise<Creation | null> {
-  const text = await readTextIfPresent(`${dataDirectory(name)}/${layout.creation}`);
+export async function readCreation(name: string, disk: Disk): Promise<Creation | null> {
+  const text = await textIfPresent(disk, `${dataDirectory(name)}/${layout.creation}`);
   return text === null ? null : JSON.parse(text);
 }
 
 /** @param creation null: the cluster is complete */
-export async function writeCreation(name: string, creation: Creation | null): Promise<void> {
+export async function writeCreation(name: string, creation: Creation | null, disk: Disk): Promise<void> {
   const path = `${dataDirectory(name)}/${layout.creation}`;
-  if (creation === null) await Deno.remove(path);
-  else await writeTextAtomic(path, JSON.stringify(creation) + "\n");
+  if (creation === null) await disk.remove(path);
+  else await disk.writeFileAtomic(path, utf8(JSON.stringify(creation) + "\n"));
 }
 
 /** The resources of the machine that a new cluster claims. Each is claimed once, after all checks have passed. */

@@ -374,8 +374,10 @@ const unchangedId = 0xffff_ffff;
 
 async function tryLock(path: string, shared: boolean): Promise<DiskLock | null> {
   const file = await Deno.open(path, { create: true, read: true, write: true, mode: fileMode });
+  // The open file keeps its inode number from being reused.
+  const isCurrent = async () => (await Deno.stat(path).catch(() => null))?.ino === (await file.stat()).ino;
   try {
-    if (await file.tryLock(!shared)) return { release: () => file.close() };
+    if (await file.tryLock(!shared)) return { isCurrent, release: () => file.close() };
   } catch (error) {
     file.close();
     throw error;

@@ -158,7 +158,7 @@ export class SimDisk {
       forget();
     };
     const forget = life.onEnd(release);
-    return { release };
+    return { isCurrent: () => this.#soon(life, "stat", () => this.#find(path) === node), release };
   }
 
   /** Outside of what can be listed: nothing of it survives the process. */

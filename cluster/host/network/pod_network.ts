@@ -1,7 +1,7 @@
 import type { ClusterNetwork, ClusterNetworkConfig, createLauncher, PodNetwork } from "../../../containers/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { Machine, PodRanges } from "../../../proxy/types.ts";
-import { clusterDirectories, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
+import { clusterNames, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
 import { relayOf } from "../rootless/mod.ts";
 import { exists, readTextIfPresent } from "../../system/mod.ts";
 import {
@@ -140,7 +140,7 @@ export async function readRoutedCidrs(): Promise<string[]> {
 
 /** With the ranges of this home's clusters that are on the machine's network: a reboot has taken their routes away. */
 export async function readUsedCidrs(): Promise<string[]> {
-  const specs = await Promise.all((await clusterDirectories()).map((name) => readSpec(name).catch(() => null)));
+  const specs = await Promise.all((await clusterNames()).map((name) => readSpec(name).catch(() => null)));
   const ranges = specs.flatMap((spec) =>
     spec !== null && hasPodNetwork(spec) && !isRootless(spec) ? [clusterCidr(spec), serviceCidr(spec)] : []
   );

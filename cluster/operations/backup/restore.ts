@@ -62,7 +62,7 @@ export async function restoreCluster(backup: Backup, options: RestoreOptions, pl
   if (await liesInCluster(await Deno.realPath(backup.path), name)) {
     throw usageError(`Move ${backup.path} out of the cluster's directory, which the restore replaces`);
   }
-  const isPresent = await directoryState(name) === "cluster";
+  const isPresent = await directoryState(name, platform.disk) === "cluster";
   return await (isPresent ? restoreInPlace : restoreAsNew)(backup, options, platform);
 }
 
@@ -82,7 +82,7 @@ async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: P
   try {
     const readyPods = await stage(backup, spec, options, platform);
     await commitStaging(name, platform);
-    await writeCreation(name, null);
+    await writeCreation(name, null, platform.disk);
     const started = await resumeLocked(name, options, platform);
     await discardRestore(name, options, platform);
     return { spec: started, readyPods };
@@ -94,11 +94,11 @@ async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: P
 
 async function restoreInPlace(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
   const { name } = options;
-  using lock = await lockLifecycle(name);
+  using lock = await lockLifecycle(name, platform);
   if (!await lock.isCurrent()) return await restoreCluster(backup, options, platform);
   await finishExchange(name, platform);
   const present = await readSpec(name).catch(() => null);
-  await requireReplaceable(backup, present, options);
+  await requireReplaceable(backup, present, options, platform);
   const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
   await requireMergeable(name, null, spec.kindName);
   const wasRunning = await askStatus(name, platform).then((status) => status !== null, () => true);
@@ -127,14 +127,19 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
   }
 }
 
-async function requireReplaceable(backup: Backup, present: ClusterSpec | null, options: RestoreOptions): Promise<void> {
+async function requireReplaceable(
+  backup: Backup,
+  present: ClusterSpec | null,
+  options: RestoreOptions,
+  platform: Platform,
+): Promise<void> {
   const { name, replace } = options;
   if (present !== null && isWorkerOnly(present)) {
     throw failedError(`This machine has joined cluster "${name}"`, {
       hint: "run leave first, or choose another --name",
     });
   }
-  if (await readCreation(name) !== null) {
+  if (await readCreation(name, platform.disk) !== null) {
     throw notReadyError(`The creation of cluster "${name}" has not finished`, {
       hint: `deno task cluster down --name ${name} removes it`,
     });

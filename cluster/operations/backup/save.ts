@@ -41,15 +41,15 @@ export interface SaveRequest {
 /** Saves a running or stopped cluster as of one moment. An earlier backup at `path` is replaced once this one is whole. */
 export async function saveCluster(request: SaveRequest, platform: Platform): Promise<Manifest> {
   const { name, withImages } = request;
-  using _lock = await lockLifecycle(name);
+  using _lock = await lockLifecycle(name, platform);
   const path = await requireTarget(request.path, name);
-  if (isRestoreUnfinished(name) && await askStatus(name, platform) === null) {
+  if (await isRestoreUnfinished(name, platform.disk) && await askStatus(name, platform) === null) {
     throw notReadyError(`A restore of cluster "${name}" was interrupted`, {
       hint: `deno task cluster start --name ${name} finishes it`,
     });
   }
   const spec = await requireSpec(name);
-  await requireSavable(spec);
+  await requireSavable(spec, platform);
   requireKeys(spec);
   // Named after the cluster, whose lock is held: the next save replaces what a killed one has left.
   const draft = `${path}.${spec.clusterId.slice(0, 8)}.tmp`;
@@ -108,13 +108,13 @@ export async function liesInCluster(path: string, name: string): Promise<boolean
   return `${parent}/`.startsWith(`${directory}/`);
 }
 
-async function requireSavable({ name, store }: ClusterSpec): Promise<void> {
+async function requireSavable({ name, store }: ClusterSpec, platform: Platform): Promise<void> {
   if (store !== undefined) {
     throw failedError(`The store of cluster "${name}" is an external etcd: use its own snapshots`, {
       hint: "etcdctl snapshot save FILE",
     });
   }
-  if (await readCreation(name) === null) return;
+  if (await readCreation(name, platform.disk) === null) return;
   throw notReadyError(`The creation of cluster "${name}" has not finished`, {
     hint: `deno task cluster start --name ${name} finishes it`,
   });

@@ -1,5 +1,6 @@
 /** Takes a directory for a new cluster, and removes it again. */
-import { DiskError, type Platform } from "../../../platform/mod.ts";
+import { namesIfDirectory } from "../../../platform/files.ts";
+import { type Disk, DiskError, type Platform } from "../../../platform/mod.ts";
 import {
   dataDirectory,
   layout,
@@ -9,7 +10,7 @@ import {
   requireUnusedName,
   writeCreation,
 } from "../../directory/mod.ts";
-import { entriesOf, failedError, systemFailure } from "../../system/mod.ts";
+import { failedError, systemFailure } from "../../system/mod.ts";
 import { removeInUserNamespace } from "../../host/rootless/mod.ts";
 
 /**
@@ -22,25 +23,26 @@ export async function claimDirectory(
   tidy: () => Promise<void>,
   platform: Platform,
 ): Promise<LifecycleLock> {
-  await requireUnusedName(name);
+  const { disk } = platform;
+  await requireUnusedName(name, disk);
   const directory = dataDirectory(name);
-  await Deno.mkdir(directory, { recursive: true, mode: 0o700 }).catch((cause) => {
-    const { reason } = systemFailure(cause);
+  await disk.mkdir(directory).catch((cause) => {
+    const { reason } = systemFailure(cause.cause ?? cause);
     throw failedError(`Cannot make the data directory ${directory}: ${reason}`, { cause });
   });
-  const lock = await lockLifecycle(name);
+  const lock = await lockLifecycle(name, platform);
   // The command that held the lock may have made a cluster meanwhile, or removed the directory.
   if (!await lock.isCurrent()) {
     lock[Symbol.dispose]();
     return await claimDirectory(name, tidy, platform);
   }
   try {
-    await requireUnusedName(name);
-    await Deno.chmod(directory, 0o700);
-    if ((await entriesOf(directory))?.includes(layout.spec)) await tidy();
+    await requireUnusedName(name, disk);
+    await disk.setMode(directory, 0o700);
+    if ((await disk.list(directory)).includes(layout.spec)) await tidy();
     await emptyDirectory(directory, platform);
-    await writeCreation(name, { step: "prepare" });
-    await platform.disk.remove(`${directory}/${layout.removedSpec}`);
+    await writeCreation(name, { step: "prepare" }, disk);
+    await disk.remove(`${directory}/${layout.removedSpec}`);
     return lock;
   } catch (error) {
     lock[Symbol.dispose]();
@@ -49,24 +51,29 @@ export async function claimDirectory(
 }
 
 /** From here on the directory holds no cluster. A rename needs no free space, so it works on a full disk. */
-export async function markRemoved(name: string): Promise<void> {
+export async function markRemoved(name: string, disk: Disk): Promise<void> {
   const directory = dataDirectory(name);
-  await Deno.rename(`${directory}/${layout.spec}`, `${directory}/${layout.removedSpec}`).catch((error) => {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
-  });
+  await disk.rename(`${directory}/${layout.spec}`, `${directory}/${layout.removedSpec}`).then(
+    () => disk.syncDirectory(directory),
+    (error) => {
+      if (!(error instanceof DiskError && error.kind === "notFound")) throw error;
+    },
+  );
 }
 
 /** Idempotent. @throws when something is still mounted below it: that data is not the cluster's */
 export async function removeDirectory(name: string, platform: Platform): Promise<void> {
   const directory = dataDirectory(name);
   await emptyDirectory(directory, platform);
+  // A power loss must not leave data without a marker. The directory may be gone already.
+  await platform.disk.syncDirectory(directory).catch(() => {});
   for (const marker of markers) await platform.disk.remove(`${directory}/${marker}`);
   // Not recursive: a new cluster may have taken the name since the lock file went.
-  await Deno.remove(directory).catch(() => {});
+  await platform.disk.remove(directory).catch(() => {});
 }
 
 async function emptyDirectory(directory: string, platform: Platform): Promise<void> {
-  for (const entry of await entriesOf(directory) ?? []) {
+  for (const entry of await namesIfDirectory(platform.disk, directory) ?? []) {
     if (!markers.includes(entry)) await removeTree(`${directory}/${entry}`, platform);
   }
 }

@@ -352,7 +352,7 @@ export async function removeRoutes(name: string, platform: Platform): Promise<vo
 /** Removes everything the cluster has on disk and frees its addresses. Its processes have ended. Idempotent. */
 export async function removeData(name: string, platform: Platform): Promise<void> {
   await removeRoutes(name, platform);
-  await markRemoved(name);
+  await markRemoved(name, platform.disk);
   await releaseSlice(name);
   await removeDirectory(name, platform);
 }

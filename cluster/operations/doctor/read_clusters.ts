@@ -10,7 +10,7 @@ import { hostProblems } from "./host_problems.ts";
 
 /** Every cluster of this user, also a half-made one. */
 export async function readClusters(platform: Platform): Promise<ClusterFacts[]> {
-  return await Promise.all((await clusterDirectories()).map((name) => readCluster(name, platform)));
+  return await Promise.all((await clusterDirectories(platform.disk)).map((name) => readCluster(name, platform)));
 }
 
 async function readCluster(name: string, platform: Platform): Promise<ClusterFacts> {

@@ -69,11 +69,11 @@ export async function federationUp(
   const longest = clusterNameOf(name, `member${maxOwnMembers}`);
   if (!isClusterName(longest)) throw usageError(`The name "${name}" is too long for members such as ${longest}`);
   using _lock = await lockFederation(name, options.waitMs);
-  const existing = await ownCluster(name, name);
+  const existing = await ownCluster(name, name, platform);
   const asked = memberNames(request.members ?? (existing === null ? defaultMembers : 0));
   const known = existing === null ? [] : ownMembersOf(existing);
   const members = [...new Set([...known, ...asked])];
-  for (const member of members) await ownCluster(name, clusterNameOf(name, member));
+  for (const member of members) await ownCluster(name, clusterNameOf(name, member), platform);
   if (existing === null) await requireMergeable(name, null);
   // Once, before each cluster would.
   await fetchDependencies(ownProgram);
@@ -104,8 +104,8 @@ export async function federationUp(
 }
 
 /** Null: the name is free. @throws CliError when a cluster has it that is not this federation's */
-async function ownCluster(hub: string, name: string): Promise<ClusterSpec | null> {
-  const state = await directoryState(name);
+async function ownCluster(hub: string, name: string, platform: Platform): Promise<ClusterSpec | null> {
+  const state = await directoryState(name, platform.disk);
   if (state === "absent" || state === "discardable") return null;
   const spec = await readSpec(name);
   if (spec !== null && belongsTo(hub, spec)) return spec;
@@ -159,7 +159,7 @@ async function start(
   };
   const creation = { retain: false, bootstrap: { nodes, objects: [] }, mergeKubeconfig: federation?.role === "hub" };
   try {
-    const exists = await ownCluster(federation?.role === "member" ? federation.hub : name, name) !== null;
+    const exists = await ownCluster(federation?.role === "member" ? federation.hub : name, name, platform) !== null;
     const spec = exists
       ? await resumeCluster(name, options, platform)
       : await createCluster(request, { ...options, ...creation }, platform);
@@ -198,9 +198,9 @@ export async function federationDown(
   platform: Platform,
 ): Promise<boolean> {
   checkName(name);
-  if ((await removable(name)).length === 0) return false;
+  if ((await removable(name, platform)).length === 0) return false;
   using _lock = await lockFederation(name, waitMs);
-  const clusters = await removable(name);
+  const clusters = await removable(name, platform);
   const hub = clusters.find((each) => each.name === name)?.spec;
   if (hub) await removeJoinedAccounts(hub, clusters.flatMap(({ spec }) => spec ?? []), onNote, platform);
   const failures = await forEachCluster(clusters.map(({ name, spec }) => ({
@@ -217,21 +217,25 @@ export async function federationDown(
 }
 
 /** A spec is null for a directory that an `up` left before it wrote one. */
-async function removable(hub: string): Promise<{ name: string; spec: ClusterSpec | null }[]> {
+async function removable(hub: string, platform: Platform): Promise<{ name: string; spec: ClusterSpec | null }[]> {
   const names = [hub, ...memberNames(maxOwnMembers).map((member) => clusterNameOf(hub, member))];
   const found = [];
-  for (const name of (await clusterDirectories()).filter((each) => names.includes(each))) {
+  for (const name of (await clusterDirectories(platform.disk)).filter((each) => names.includes(each))) {
     const spec = await lastSpecOf(name);
-    if (spec === null ? await directoryState(name) === "discardable" : belongsTo(hub, spec)) found.push({ name, spec });
+    if (spec === null ? await directoryState(name, platform.disk) === "discardable" : belongsTo(hub, spec)) {
+      found.push({ name, spec });
+    }
   }
   return found;
 }
 
 /** Null: the directory is in use, by an `up` of somebody's own cluster. */
 async function removeIfAbandoned(name: string, platform: Platform): Promise<readonly string[] | null> {
-  using lock = await lockLifecycle(name, 0).catch((error) => {
+  using lock = await lockLifecycle(name, platform, 0).catch((error) => {
     if (error instanceof DeadlineError) return null;
     throw error;
   });
-  return lock !== null && await directoryState(name) === "discardable" ? await removeLocked(name, platform) : null;
+  return lock !== null && await directoryState(name, platform.disk) === "discardable"
+    ? await removeLocked(name, platform)
+    : null;
 }

@@ -117,7 +117,7 @@ async function create(
       if (await lock?.isCurrent()) await removeLocked(name, platform);
     })();
   async function directory(): Promise<string> {
-    await requireUnusedName(name);
+    await requireUnusedName(name, platform.disk);
     await ensureHome();
     const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
     lock = held.use(await claimDirectory(name, tidy, platform));
@@ -129,7 +129,7 @@ async function create(
   try {
     spec = await prepare({ directory, hold: (reservation) => held.use(reservation) });
     await options.seed?.(spec);
-    await writeCreation(name, { step: "start", nodes, objects });
+    await writeCreation(name, { step: "start", nodes, objects }, platform.disk);
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform, options);
     await waitReady(spec, startedAt, options, platform);
@@ -199,10 +199,10 @@ async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform:
   try {
     await applyBootstrap(spec, bootstrap, platform);
   } catch (error) {
-    if (error instanceof CliError) await writeCreation(spec.name, null);
+    if (error instanceof CliError) await writeCreation(spec.name, null, platform.disk);
     throw error;
   }
-  await writeCreation(spec.name, null);
+  await writeCreation(spec.name, null, platform.disk);
 }
 
 /**
@@ -212,7 +212,7 @@ async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform:
 export async function resumeCluster(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
   stretchDeadlines(options.waitMs);
   await requireSpec(name);
-  using _lock = await lockLifecycle(name);
+  using _lock = await lockLifecycle(name, platform);
   await finishExchange(name, platform);
   const spec = await resumeLocked(name, options, platform);
   await discardRestore(name, options, platform);
@@ -224,7 +224,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   const startedAt = performance.now();
   using held = new DisposableStack();
   let spec = await requireSpec(name);
-  const creation = await readCreation(name);
+  const creation = await readCreation(name, platform.disk);
   if (creation?.step === "prepare") {
     throw notReadyError(`The creation of cluster "${name}" was interrupted before it could run`, {
       hint: "repeat the command that was to create it",
@@ -290,7 +290,7 @@ export function hasUserContext(spec: ClusterSpec): boolean {
 
 /** Ends the processes and keeps the data. @param containerGraceMs between SIGTERM and SIGKILL for programs in pods */
 export async function stopCluster(name: string, containerGraceMs: number, platform: Platform): Promise<void> {
-  using _lock = await lockLifecycle(name, takeOverMs).catch(() => null);
+  using _lock = await lockLifecycle(name, platform, takeOverMs).catch(() => null);
   await stopProcesses(name, platform, containerGraceMs);
 }
 
@@ -305,11 +305,11 @@ export async function removeCluster(name: string, platform: Platform): Promise<r
   const isElsewhere = movedTo !== undefined && displacementOf(name) !== null &&
     await readSpec(name).catch(() => null) === null;
   if (running !== undefined) await restoreFromMark(running);
-  if (await directoryState(name) === "foreign") {
+  if (await directoryState(name, platform.disk) === "foreign") {
     if (running !== undefined) await stopProcesses(name, platform);
     throw foreignDirectory(name);
   }
-  using _lock = await lockLifecycle(name, takeOverMs).catch(() => null);
+  using _lock = await lockLifecycle(name, platform, takeOverMs).catch(() => null);
   const problems = await removeLocked(name, platform);
   return isElsewhere ? [`Its data was moved to ${movedTo}, and stays there`, ...problems] : problems;
 }

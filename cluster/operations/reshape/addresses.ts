@@ -23,7 +23,7 @@ export async function changeAddresses(
   platform: Platform,
 ): Promise<ClusterSpec> {
   stretchDeadlines(options.waitMs);
-  using _lock = await lockLifecycle(name);
+  using _lock = await lockLifecycle(name, platform);
   const before = await requireSpec(name);
   requireMembership(before);
   const after = withAddresses(before, moves);

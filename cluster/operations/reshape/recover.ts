@@ -37,7 +37,7 @@ export async function recoverStore(
 ): Promise<Recovered | null> {
   const root = dataDirectory(name);
   const { disk } = platform;
-  using _lock = await lockLifecycle(name);
+  using _lock = await lockLifecycle(name, platform);
   await finishExchange(name, platform);
   const spec = await requireSpec(name);
   const names = requireMembers(spec, from);
