@@ -152,6 +152,9 @@ async function containerLogs(
       return plain(400, `previous terminated container "${container}" in pod "${name}" not found`);
     }
   }
+  if (instance === undefined && stateOf(pod, container)?.terminated !== undefined) {
+    return plain(400, `container "${container}" in pod "${name}" is terminated`);
+  }
   if (instance === undefined || instance.state === "created") {
     const reason = waitingReason(pod, container);
     return plain(400, `container "${container}" in pod "${name}" is waiting to start: ${reason}`);

@@ -161,7 +161,7 @@ Deno.test("the kubelet's server gives its metrics to the apiserver, and to whoev
   }));
 
 Deno.test("containerLogs chooses lines by tail, time, bytes, and dates them when asked", () =>
-  withPod(["sh", "-c", "for i in 1 2 3 4 5; do echo line $i; done"], async ({ ask }) => {
+  withPod(["sh", "-c", "for i in 1 2 3 4 5; do echo line $i; done"], async ({ ask, setStatus }) => {
     const logs = async (query: string) => await (await ask(`/containerLogs/default/web/main?${query}`)).text();
     assert.equal(await logs("follow=true"), "line 1\nline 2\nline 3\nline 4\nline 5\n");
     assert.equal(await logs("tailLines=2"), "line 4\nline 5\n");
@@ -177,6 +177,9 @@ Deno.test("containerLogs chooses lines by tail, time, bytes, and dates them when
     const waiting = await ask("/containerLogs/default/web/absent");
     assert.equal(waiting.status, 400);
     assert.equal(await waiting.text(), 'container "absent" in pod "web" is waiting to start: ContainerCreating');
+    const removed = { name: "absent", image: "i", imageID: "", ready: false, restartCount: 0 };
+    setStatus({ containerStatuses: [{ ...removed, state: { terminated: { exitCode: 137 } } }] });
+    assert.match(await (await ask("/containerLogs/default/web/absent")).text(), /is terminated/);
   }));
 
 Deno.test("containerLogs dates a long line once, though the log has it in parts", () =>
