@@ -26,7 +26,7 @@ export async function compile(): Promise<Uint8Array> {
     "--initialMemory",
     "1",
   ], {
-    // The compiler appends `.ts` to the names in imports, which Deno wants to carry it already.
+    // The compiler appends `.ts` to import paths, but Deno requires them to end in `.ts` already.
     readFile: (name) => readSource(new URL(`assembly/${name.replace(/\.ts\.ts$/, ".ts")}`, root)),
     writeFile: (name, contents) => {
       if (contents instanceof Uint8Array) out.set(name, contents);

@@ -1,8 +1,7 @@
 /**
- * The memory layout that asm/assembly/layout.ts also states; layout_test.ts keeps the two alike.
- * Node columns are float64, one value a node. A slot holds, for one pod signature, three int32 columns: the static
- * plugins' code (0 passes), the count of PreferNoSchedule taints not tolerated, the summed weights of preferred node
- * affinity terms.
+ * The kernel's memory layout, which must match asm/assembly/layout.ts (layout_test.ts checks this). Node columns hold
+ * one float64 per node. A slot holds three int32 columns for one pod signature: the static plugins' code (0 passes),
+ * the number of untolerated PreferNoSchedule taints, and the summed weights of preferred node affinity terms.
  */
 export const nodeColumns = {
   allocCpu: 0,
@@ -16,7 +15,7 @@ export const nodeColumns = {
   nonZeroCpu: 8,
   nonZeroMemory: 9,
   balance: 10,
-  // The kernel derives these from the others.
+  // The kernel computes the remaining columns from those above.
   freeCpu: 11,
   freeMemory: 12,
   freeEphemeral: 13,
@@ -32,7 +31,7 @@ export const nodeColumnCount = 20;
 export const slotColumns = { code: 0, taints: 1, affinity: 2 } as const;
 export const slotColumnCount = 3;
 
-/** Bits of NodeResourcesFit in a reason; below them, the code that the slot has for the node. */
+/** NodeResourcesFit's bits in a node's filter reason. The low byte holds the static plugins' code. */
 export const bitPods = 1 << 8;
 export const bitCpu = 1 << 9;
 export const bitMemory = 1 << 10;
@@ -40,6 +39,6 @@ export const bitEphemeral = 1 << 11;
 /** Marks an index that holds no node. */
 export const codeAbsent = 255;
 
-/** int32 words of the result block. */
+/** Indexes into the int32 result block. */
 export const resultWords = { feasible: 0, maxTaints: 1, maxAffinity: 2, best: 3, ties: 4 } as const;
 export const resultWordCount = 8;

@@ -1,4 +1,4 @@
-/** The typed loader of score.wasm. Columns live in the instance's memory; only scalars cross the boundary. */
+/** Loads score.wasm and wraps it in a typed API. Columns live in WebAssembly memory, so calls pass only scalars. */
 import { nodeColumnCount, resultWordCount, slotColumnCount } from "./layout.ts";
 import scoreModule from "./score_module.js";
 
@@ -50,13 +50,13 @@ export interface ScoreRequest {
   readonly cpu: number;
   readonly memory: number;
   readonly ephemeral: number;
-  /** Whether it asks for any resource, extended ones included. */
+  /** Whether the pod requests any resource, including extended ones. */
   readonly any: boolean;
   readonly nonZeroCpu: number;
   readonly nonZeroMemory: number;
 }
 
-/** How much each score counts; 0: not at all. */
+/** The weight of each score plugin. 0 disables it. */
 export interface ScoreWeights {
   /** NodeResourcesFit. */
   readonly fit: number;
@@ -68,7 +68,9 @@ export interface ScoreWeights {
   readonly affinity: number;
 }
 
-/** The columns and the calls; `capacity` nodes, a multiple of four, and a fixed number of slots. */
+/**
+ * The WebAssembly filter and score kernel, with columns for `capacity` nodes (a multiple of four) and `slots` slots.
+ */
 export interface ScoreEngine {
   readonly capacity: number;
   readonly slots: number;
@@ -76,25 +78,27 @@ export interface ScoreEngine {
   readonly columns: readonly Float64Array[];
   /** One slot's three columns. */
   slot(index: number): { readonly code: Int32Array; readonly taints: Int32Array; readonly affinity: Int32Array };
-  /** More bits of a reason, for the pods that need them: extended resources that are short. */
+  /** Additional reason bits per node, for insufficient extended resources. */
   readonly extra: Int32Array;
   readonly reasons: Int32Array;
   readonly scores: Int32Array;
-  /** Words of {@linkcode resultWords}; written by filter and score. */
+  /** The output of `filter` and `score`, indexed by {@linkcode resultWords}. */
   readonly result: Int32Array;
   /** Must be called after a node's columns have changed. */
   derive(index: number): void;
-  /** All three work on the nodes from `from`, a multiple of four, up to `count`. */
+  /** `filter`, `score` and `pick` process the nodes in [from, count). `from` must be a multiple of four. */
   filter(count: number, slot: number, useExtra: boolean, request: ScoreRequest, from?: number): void;
   score(count: number, slot: number, request: ScoreRequest, weights: ScoreWeights, from?: number): void;
   /** Index of the `tie`-th node with the best score. */
   pick(count: number, best: number, tie: number, from?: number): number;
-  /** Index of the first node from `from` on whose score is above `bar`; `count` or more when there is none. */
+  /**
+   * Returns the index of the first node at or after `from` that scores above `bar`, or at least `count` if none does.
+   */
   firstAbove(count: number, from: number, bar: number): number;
 }
 
 /** Byte offsets of one engine's arrays in its memory. */
-function place(capacity: number, slots: number): {
+function memoryLayout(capacity: number, slots: number): {
   base: number;
   slot: number;
   extra: number;
@@ -113,16 +117,13 @@ function place(capacity: number, slots: number): {
   return { base, slot, extra, reasons, scores, result, bytes: result + resultWordCount * 4 };
 }
 
-/**
- * A fresh instance with room for `capacity` nodes; memory starts as zeros. To grow, make another and fill it again.
- * @param capacity is rounded up
- */
+/** Creates an engine with zeroed memory for at least `capacity` nodes. To grow it, create another and refill it. */
 export function createScoreEngine(capacity: number, slots: number): ScoreEngine {
-  // An odd number of cache lines: with a power of two, one node's entries of all columns would compete for the same set.
+  // Use an odd number of cache lines. With a power of two, all columns of a node would map to the same cache set.
   const rounded = Math.ceil(capacity / 16) * 16 + 8;
-  const at = place(rounded, slots);
+  const at = memoryLayout(rounded, slots);
   const instance = new WebAssembly.Instance(scoreModule);
-  // The module's own exports, as asm/assembly/score.ts declares them; score_test.ts calls each.
+  // The cast is safe because score_test.ts calls every export.
   const wasm = instance.exports as unknown as ScoreExports;
   const missing = at.bytes - wasm.memory.buffer.byteLength;
   if (missing > 0) wasm.memory.grow(Math.ceil(missing / 65536));

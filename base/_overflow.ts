@@ -1,10 +1,10 @@
 import { Overflow, type OverflowFile } from "./overflow.ts";
 
-/** For tests: what would lie on a disk lies here, and is counted. */
+/** An in-memory {@linkcode Overflow} for tests, which counts open files and reads. */
 export class TestOverflow {
   open = 0;
   reads = 0;
-  /** The disk takes nothing. */
+  /** Set to make appends fail, as on a full disk. */
   full = false;
   readonly overflow: Overflow;
 

@@ -1,14 +1,14 @@
-/** A timer may fire this much before the wall clock has reached the time that it was set for. */
-const earlyShare = 0.05;
+/** The fraction of a period by which a timer may fire early, relative to the wall clock. */
+const earlyFraction = 0.05;
 
 /**
- * The delay of a periodic timer that fires at multiples of `periodMs` on the wall clock. An idle machine's processes then wake
- * together, and share a write to the store and warm CPU caches. It is never longer than the period, whatever the clock does.
- * Not for what many machines or thousands of objects do: that needs jitter instead.
+ * Returns the delay until the next multiple of `periodMs` on the wall clock, never more than one period. Aligned timers
+ * wake an idle machine's processes together, so they share a store write and warm CPU caches. For work that many
+ * machines or thousands of objects repeat, use jitter instead.
  */
 export function alignedDelayMs(nowMs: number, periodMs: number): number {
   const leftMs = periodMs - nowMs % periodMs;
-  return leftMs > periodMs * earlyShare ? Math.min(leftMs, periodMs) : periodMs;
+  return leftMs > periodMs * earlyFraction ? Math.min(leftMs, periodMs) : periodMs;
 }
 
 /** Like {@linkcode alignedDelayMs}, a quarter of a period earlier, so that writes do not compete with the other timers for a CPU. */

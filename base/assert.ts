@@ -1,9 +1,9 @@
-/** A broken invariant: a bug of ours, never an outcome of input. The component crashes and is restarted. */
+/** A violated invariant. It always indicates a bug, never bad input. The component crashes and is restarted. */
 export class BugError extends Error {
   override readonly name = "BugError";
 }
 
-/** Throws {@linkcode BugError} unless `condition` holds. On in production, as in the simulator. */
+/** Throws {@linkcode BugError} unless `condition` holds. The check also runs in production. */
 export function invariant(condition: unknown, message: string): asserts condition {
   if (!condition) throw new BugError(message);
 }
@@ -13,7 +13,7 @@ export function unreachable(value: never): never {
   throw new BugError(`Unreachable value: ${JSON.stringify(value)}`);
 }
 
-/** The value itself, or {@linkcode BugError} when it is undefined or null. For indexes that an invariant makes safe. */
+/** Returns `value`, or throws {@linkcode BugError} if it is null or undefined. */
 export function must<T>(value: T | undefined | null, message: string): T {
   if (value === undefined || value === null) throw new BugError(message);
   return value;

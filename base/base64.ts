@@ -31,7 +31,7 @@ export function base64Length(text: string): number {
   return text.length / 4 * 3 - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
 }
 
-/** Encodes base64url without padding (RFC 4648 section 5), as JWS and continue tokens have it. */
+/** Encodes base64url without padding (RFC 4648 section 5), as used in JWS and continue tokens. */
 export function encodeBase64Url(bytes: Uint8Array): string {
   return encodeBase64(bytes).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
 }

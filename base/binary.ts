@@ -2,8 +2,8 @@ import { brief } from "./byte_pool.ts";
 import { fromUtf8, utf8 } from "./bytes.ts";
 
 /**
- * A growing buffer of fixed-width fields, big-endian by default. Counters (terms, indexes, lengths of data) travel as float64, which holds every
- * safe integer exactly and is read without bigint.
+ * A growable buffer of fixed-width fields, big-endian by default. Counters (terms, indexes, data lengths) are encoded
+ * as float64, which holds every safe integer exactly and can be read without bigint.
  */
 export class ByteWriter {
   #bytes: Uint8Array<ArrayBuffer>;
@@ -67,7 +67,7 @@ export class ByteWriter {
     const at = this.#grow(8);
     this.#view.setFloat64(at, value, this.#littleEndian);
   }
-  /** A length and the bytes. */
+  /** Writes a u32 length followed by the bytes. */
   bytes(value: Uint8Array): void {
     this.u32(value.length);
     this.raw(value);
@@ -84,7 +84,7 @@ export class ByteWriter {
         this.#length = at;
         return this.bytes(utf8(value));
       }
-      this.#bytes[at + 4 + i] = code; // a call of the encoder costs more than most texts here
+      this.#bytes[at + 4 + i] = code; // For short ASCII strings this is faster than TextEncoder.
     }
     this.#view.setUint32(at, value.length, this.#littleEndian);
   }

@@ -1,4 +1,4 @@
 declare const brand: unique symbol;
 
-/** A `T` that only a checked constructor at the boundary makes: `Brand<number, "Term">`. */
+/** A nominal subtype of `T`, such as `Brand<number, "Term">`. Only a validating constructor should create one. */
 export type Brand<T, Name extends string> = T & { readonly [brand]: Name };

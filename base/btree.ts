@@ -1,6 +1,8 @@
-/** Keys a node may hold before it splits. 64 strings: two cache lines of pointers a level, three levels for 200k keys. */
+/** The most keys a node holds before it splits. With 64, three levels hold 200,000 keys. */
 const maxKeys = 64;
-/** Below this a node borrows or merges; well under half, so that a key set and removed again does not thrash. */
+/**
+ * A node with fewer keys is rebalanced. This is well under half, so that alternating sets and deletes do not thrash.
+ */
 const minKeys = 16;
 
 interface Leaf<V> {
@@ -24,8 +26,8 @@ interface Split<V> {
 }
 
 /**
- * An ordered map over strings (a B+ tree): get, set and delete O(log n), ranges in key order. The order is JavaScript's
- * `<`, which for latin1 texts (one character a byte) is byte order. Do not change the tree from inside a visit.
+ * An ordered map with string keys (a B+ tree), with O(log n) get, set and delete. Keys are ordered by JavaScript's `<`,
+ * which for latin1 strings is byte order. Do not modify the tree from a `visit` callback.
  */
 export class BTree<V> {
   #root: Node<V> = { leaf: true, keys: [], values: [] };
@@ -49,7 +51,7 @@ export class BTree<V> {
     }
   }
 
-  /** Whether the key was there. */
+  /** Removes `key` and returns whether it was present. */
   delete(key: string): boolean {
     const removed = this.#remove(this.#root, key);
     if (!this.#root.leaf && this.#root.keys.length === 0) this.#root = this.#root.children[0] as Node<V>;
@@ -111,7 +113,7 @@ export class BTree<V> {
       node.values.splice(at, 0, value);
       this.#size++;
       if (node.keys.length <= maxKeys) return null;
-      // Ascending loads (a restore) would leave half-empty leaves behind if they were always cut in the middle.
+      // Splitting in the middle would leave leaves half empty when keys arrive in ascending order, as in a restore.
       const cut = appended ? maxKeys : maxKeys >> 1;
       const right: Leaf<V> = { leaf: true, keys: node.keys.splice(cut), values: node.values.splice(cut) };
       return { separator: right.keys[0] as string, right };
@@ -145,7 +147,9 @@ export class BTree<V> {
   }
 }
 
-/** Evens out `children[left]` and `children[left + 1]`: one node when both fit in one, else half of the keys each. */
+/**
+ * Merges `children[left]` and `children[left + 1]` if they fit in one node, and otherwise gives each half of the keys.
+ */
 function rebalance<V>(parent: Branch<V>, left: number): void {
   const a = parent.children[left] as Node<V>;
   const b = parent.children[left + 1] as Node<V>;

@@ -1,20 +1,20 @@
 import { type Bytes, concatBytes, utf8 } from "./bytes.ts";
 
 const blockBytes = 64 * 1024;
-/** Longer ones get a buffer of their own, so that little of a block is left over. */
+/** Larger allocations get their own buffer, which limits the space wasted at the end of a block. */
 const pooledBytesMax = blockBytes / 4;
 const encoder = new TextEncoder();
 
 /**
- * Hands out views into shared blocks. A buffer of its own costs the engine an allocation outside its heap and a visit of the
- * collector, ten times what a view costs (docs/adr/0054). No byte is handed out twice, so a view stays true for ever; but it keeps its
- * whole block alive. So one pool is for what goes at about the same time, and whoever keeps a view for longer copies it.
+ * Allocates byte arrays as views into shared blocks. A separate ArrayBuffer costs ten times as much to allocate and
+ * collect (docs/adr/0054). Bytes are never reused, so a view stays valid, but it keeps its whole block alive. Use one
+ * pool for data of similar lifetime, and copy a view to keep it longer.
  */
 export class BytePool {
   #block = new ArrayBuffer(0);
   #used = 0;
 
-  /** Zeros. */
+  /** Returns `length` zeroed bytes. */
   take(length: number): Bytes {
     if (length > pooledBytesMax) return new Uint8Array(length);
     this.#reserve(length);
@@ -34,7 +34,7 @@ export class BytePool {
   }
 
   utf8(text: string): Bytes {
-    // A unit of UTF-16 makes three bytes at most.
+    // A UTF-16 code unit encodes to at most three bytes.
     const lengthMax = 3 * text.length;
     if (lengthMax > pooledBytesMax) return utf8(text);
     this.#reserve(lengthMax);
@@ -48,5 +48,5 @@ export class BytePool {
   }
 }
 
-/** For what lives as long as a request or a message. */
+/** The pool for short-lived data, such as a request or a message. */
 export const brief: BytePool = new BytePool();

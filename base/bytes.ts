@@ -13,7 +13,7 @@ export function fromUtf8(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-/** At most `bytesMax` bytes of UTF-8, cut between characters. */
+/** Truncates `text` at a character boundary to at most `bytesMax` bytes of UTF-8. */
 export function clipUtf8(text: string, bytesMax: number): string {
   if (text.length * 3 <= bytesMax) return text;
   return text.slice(0, encoder.encodeInto(text, new Uint8Array(bytesMax)).read);
@@ -33,14 +33,15 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && compareBytes(a, b) === 0;
 }
 
-/** A copy only when the bytes sit in shared memory, which the web's bodies refuse. */
+/**
+ * Returns the bytes backed by a plain ArrayBuffer. Copies only from shared memory, which Request and Response reject.
+ */
 export function unshared(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   return bytes.buffer instanceof ArrayBuffer
     ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     : new Uint8Array(bytes);
 }
 
-/** @param allocate allocates the result */
 export function concatBytes(parts: readonly Uint8Array[], allocate = allocateOwn): Uint8Array<ArrayBuffer> {
   let length = 0;
   for (const part of parts) length += part.length;
@@ -53,7 +54,7 @@ export function concatBytes(parts: readonly Uint8Array[], allocate = allocateOwn
   return all;
 }
 
-/** One character per byte (0-255): a cheap Map key whose `<` order equals byte order. */
+/** Decodes one character per byte. The result is a cheap Map key, and its `<` order equals byte order. */
 export function toLatin1(bytes: Uint8Array): string {
   let text = "";
   for (let i = 0; i < bytes.length; i += 8192) {

@@ -18,8 +18,8 @@ function makeTables(): Int32Array {
 }
 
 /**
- * The checksum of `bytes`, an unsigned 32-bit integer.
- * @param previous the checksum of what came before, to go on from it: `crc32c(b, crc32c(a)) === crc32c(a + b)`
+ * Returns the checksum of `bytes` as an unsigned 32-bit integer.
+ * @param previous the checksum of the preceding data: `crc32c(b, crc32c(a)) === crc32c(a + b)`
  */
 export function crc32c(bytes: Uint8Array, previous = 0): number {
   const t = tables;

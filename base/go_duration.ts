@@ -9,8 +9,8 @@ const unitMs: Readonly<Record<string, number>> = {
 };
 
 /**
- * Milliseconds of a duration as Go writes it: `1h30m`, `500ms`, `1.5s`; fractional, without a sign. What else it holds is
- * passed over: which forms are allowed is the caller's to check, and differs.
+ * Converts a Go duration (`1h30m`, `500ms`, `1.5s`) to fractional milliseconds. A sign and any other unrecognized text
+ * are ignored, so callers must validate the syntax themselves.
  */
 export function goDurationMs(text: string): number {
   let sum = 0;

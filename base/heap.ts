@@ -1,4 +1,7 @@
-/** A binary min-heap. push and pop O(log n); ties leave in no promised order, so give `less` a total order. */
+/**
+ * A binary min-heap with O(log n) push and pop. Equal items pop in unspecified order, so `less` should be a total
+ * order.
+ */
 export class Heap<T> {
   readonly #items: T[] = [];
   readonly #less: (a: T, b: T) => boolean;

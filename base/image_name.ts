@@ -1,6 +1,6 @@
-/** An image reference, taken apart. */
+/** A parsed image reference. */
 export interface ImageName {
-  /** As given, with `:latest` when it names neither tag nor digest. */
+  /** The original reference, with `:latest` appended if it has neither tag nor digest. */
   readonly reference: string;
   /** Without tag and digest: `registry.k8s.io/pause`, `nginx`. */
   readonly repository: string;
@@ -16,10 +16,10 @@ const pattern = new RegExp(
   `^(${domain}${component}(?:/${component})*)(?::([A-Za-z0-9_][A-Za-z0-9_.-]{0,127}))?(?:@([a-z0-9]+:[0-9a-fA-F]{32,}))?$`,
 );
 
-/** Longer references are refused before the pattern sees them. */
+/** Longer references are rejected without running the regular expression. */
 const maxReferenceLength = 512;
 
-/** Null when it is not a reference (distribution's grammar). */
+/** Parses an image reference using the grammar of Docker's distribution project. Returns null if it is invalid. */
 export function parseImage(image: string): ImageName | null {
   if (image.length > maxReferenceLength) return null;
   const match = pattern.exec(image);
@@ -35,15 +35,15 @@ export function parseImage(image: string): ImageName | null {
   };
 }
 
-/** Where a repository is. */
+/** A repository name, split into registry and path. */
 export interface RepositoryLocation {
-  /** `docker.io`, `localhost:5000` */
+  /** The registry host, such as `docker.io` or `localhost:5000`. */
   readonly registry: string;
-  /** In that registry: `library/nginx`. */
+  /** The path within the registry, such as `library/nginx`. */
   readonly path: string;
 }
 
-/** The part before the first slash is a registry if it looks like a host; any other name is Docker Hub's. */
+/** Splits a repository name. Its first component is the registry if it looks like a host; the default is Docker Hub. */
 export function repositoryLocation({ repository }: Pick<ImageName, "repository">): RepositoryLocation {
   const slash = repository.indexOf("/");
   const first = repository.slice(0, Math.max(0, slash));
@@ -53,13 +53,13 @@ export function repositoryLocation({ repository }: Pick<ImageName, "repository">
   return { registry, path: registry === "docker.io" && !path.includes("/") ? `library/${path}` : path };
 }
 
-/** The one way to write a repository: `docker.io/library/nginx`. */
+/** Returns the canonical repository name, such as `docker.io/library/nginx`. */
 export function fullRepository(name: Pick<ImageName, "repository">): string {
   const { registry, path } = repositoryLocation(name);
   return `${registry}/${path}`;
 }
 
-/** The one way to write a reference: `docker.io/library/nginx:1.27`. With a digest, which decides alone, the tag goes. */
+/** Returns the canonical reference, such as `docker.io/library/nginx:1.27`. The tag is omitted if there is a digest. */
 export function fullName(name: ImageName): string {
   return name.digest === "" ? `${fullRepository(name)}:${name.tag}` : `${fullRepository(name)}@${name.digest}`;
 }

@@ -3,7 +3,7 @@
  * avoid bigints, for code that runs per connection. Every parser returns undefined for invalid text.
  */
 
-/** An address: its bits, and the width that gives its family. */
+/** An IP address. `width` is 32 for IPv4 and 128 for IPv6. */
 export class IpValue {
   readonly bits: bigint;
   readonly width: 32 | 128;

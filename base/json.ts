@@ -1,6 +1,6 @@
-/** Reads JSON values of unknown shape. What is missing, and what has another type, both read as empty. */
+/** Accessors for JSON values of unknown shape. A missing value, or one of the wrong type, reads as empty. */
 
-/** Plain JSON values, handled without trusting their keys or their shape. */
+/** A JSON object whose keys and values have not been validated. */
 export type Json = Record<string, unknown>;
 
 export function isRecord(value: unknown): value is Json {

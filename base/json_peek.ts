@@ -1,10 +1,10 @@
-/** Parts of JSON objects without parsing the rest. Only for what JSON.stringify has written: no spaces, no needless escapes. */
+/** Reads parts of a JSON object without parsing the rest. The input must be compact, as JSON.stringify writes it. */
 import { fromUtf8 } from "./bytes.ts";
 
 const quote = 0x22;
 const comma = 0x2c;
 const backslash = 0x5c;
-/** Brackets differ from braces by this bit alone. */
+/** In ASCII, `[]` and `{}` differ only in this bit. */
 const braceBit = 0x20;
 const open = 0x7b;
 const close = 0x7d;
@@ -16,19 +16,19 @@ interface Member {
   readonly end: number;
 }
 
-/** The value at a path of objects; undefined where there is none. @param path of plain ASCII names */
+/** Returns the value at `path`, a list of plain ASCII property names, or undefined if it is absent. */
 export function peek(json: Uint8Array, path: readonly string[]): unknown {
   const member = find(json, path);
   return member === null ? undefined : JSON.parse(fromUtf8(json.subarray(member.value, member.end)));
 }
 
-/** "" where it is no text. */
+/** Returns the string at `path`, or "" if it is absent or not a string. */
 export function peekText(json: Uint8Array, path: readonly string[]): string {
   const value = peek(json, path);
   return typeof value === "string" ? value : "";
 }
 
-/** Views that, one after the other, are the same JSON without the member at a path. */
+/** Returns slices of `json` that concatenate to the same document without the member at `path`. */
 export function partsWithout<B extends ArrayBufferLike>(json: Uint8Array<B>, path: readonly string[]): Uint8Array<B>[] {
   const member = find(json, path);
   if (member === null) return [json];
@@ -44,8 +44,8 @@ function find(json: Uint8Array, path: readonly string[]): Member | null {
     if (json[value] !== open) return null;
     for (start = value + 1;;) {
       if (json[start] !== quote) return null;
-      value = endOfText(json, start + 1) + 2;
-      if (spells(json, start + 1, value - 2, name)) break;
+      value = endOfString(json, start + 1) + 2;
+      if (equalsAscii(json, start + 1, value - 2, name)) break;
       start = endOfValue(json, value);
       if (json[start++] !== comma) return null;
     }
@@ -58,14 +58,14 @@ function endOfValue(json: Uint8Array, start: number): number {
   const { length } = json;
   for (let at = start, depth = 0; at < length; at++) {
     const byte = json[at] as number;
-    if (byte === quote) at = endOfText(json, at + 1);
+    if (byte === quote) at = endOfString(json, at + 1);
     else if ((byte | braceBit) === open) depth++;
     else if ((byte | braceBit) === close ? depth-- === 0 : byte === comma && depth === 0) return at;
   }
   return length;
 }
 
-function endOfText(json: Uint8Array, start: number): number {
+function endOfString(json: Uint8Array, start: number): number {
   const { length } = json;
   for (let at = start; at < length; at++) {
     const byte = json[at];
@@ -75,7 +75,7 @@ function endOfText(json: Uint8Array, start: number): number {
   return length;
 }
 
-function spells(json: Uint8Array, start: number, end: number, name: string): boolean {
+function equalsAscii(json: Uint8Array, start: number, end: number, name: string): boolean {
   if (end - start !== name.length) return false;
   for (let i = 0; i < name.length; i++) if (json[start + i] !== name.charCodeAt(i)) return false;
   return true;

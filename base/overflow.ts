@@ -1,10 +1,7 @@
 import { brief } from "./byte_pool.ts";
 import { invariant } from "./assert.ts";
 
-/**
- * The file that bytes overflow to. The platform's `Scratch` fits it, which cores may not import. Methods throw when the
- * disk fails.
- */
+/** A spill file: the subset of the platform's `Scratch` that is used here. Methods throw on I/O errors. */
 export interface OverflowFile {
   append(bytes: Uint8Array): number;
   read(offset: number, length: number): Uint8Array;
@@ -13,11 +10,11 @@ export interface OverflowFile {
 
 export interface OverflowFiles {
   readonly open: () => OverflowFile;
-  /** One is given back as a whole, once nothing in it is needed any more. */
+  /** The size at which a new file is started. A file is deleted once all its values are released. */
   readonly fileBytes: number;
 }
 
-/** Written in one go. */
+/** The size of the write buffer. */
 const bufferBytes = 256 * 1024;
 
 interface Part {
@@ -27,17 +24,17 @@ interface Part {
   written: number;
   buffer: Uint8Array;
   buffered: number;
-  /** Places in it that are still needed, and their bytes. */
+  /** `places` counts the unreleased values in this part, and `needed` is their total size in bytes. */
   places: number;
   needed: number;
-  /** Whether the part's values are to be moved elsewhere. */
+  /** Whether compaction has marked this part, so that its values move to another file. */
   leaving: boolean;
 }
 
-/** Bytes in an overflow. */
+/** A handle to a value stored in an {@linkcode Overflow}. */
 export class OverflowRef {
   readonly length: number;
-  /** Null: nobody needs it any more. */
+  /** Null after `release`. */
   #part: Part | null;
   #offset: number;
 
@@ -49,7 +46,7 @@ export class OverflowRef {
     part.needed += length;
   }
 
-  /** From the disk, each time. */
+  /** Reads the value from its file or the write buffer. Nothing is cached. */
   read(): Uint8Array {
     const part = this.#part;
     invariant(part !== null, "a place is read before it is released");
@@ -58,7 +55,7 @@ export class OverflowRef {
     return brief.copy(buffer.subarray(this.#offset - written, this.#offset - written + this.length));
   }
 
-  /** Nobody will read it again. */
+  /** Frees the value. It must not be read afterwards. */
   release(): void {
     const part = this.#part;
     if (part === null) return;
@@ -68,7 +65,10 @@ export class OverflowRef {
     part.owner.emptied(part);
   }
 
-  /** Goes to another file when its own is to be given back and the disk takes it. @return the bytes that moved */
+  /**
+   * Moves the value to another file if its own is marked for compaction. Returns the bytes moved, or 0 if the write
+   * fails.
+   */
   move(): number {
     const part = this.#part;
     if (part === null || !part.leaving) return 0;
@@ -82,28 +82,28 @@ export class OverflowRef {
 }
 
 /**
- * Memory that lies in files: what must be there and is hardly ever read. It outlives nothing: a new process fills its own
- * from snapshot and log. A file is given back once nothing in it is needed; one that a few places keep has gaps until
- * they are moved ({@linkcode Overflow.leave}).
+ * Spills rarely read values from memory to temporary files. Nothing is durable: a new process rebuilds the content from
+ * the snapshot and log. A file is deleted once all its values are released. Until then, released values leave gaps,
+ * which {@linkcode Overflow.leave} helps to reclaim.
  */
 export class Overflow {
   readonly #files: OverflowFiles;
   readonly #parts = new Set<Part>();
-  /** The one that is added to. */
+  /** The part that new values are appended to. */
   #current: Part | null = null;
 
   constructor(files: OverflowFiles) {
     this.#files = files;
   }
 
-  /** In files and buffers, and not needed any more. */
+  /** The bytes that released values still occupy in files and buffers. */
   get gapBytes(): number {
     let bytes = 0;
     for (const { written, buffered, needed } of this.#parts) bytes += written + buffered - needed;
     return bytes;
   }
 
-  /** Null: the disk does not take it. */
+  /** Stores a value. Returns null if the disk write fails. */
   put(bytes: Uint8Array): OverflowRef | null {
     try {
       const part = this.#partFor(bytes.length);
@@ -121,17 +121,19 @@ export class Overflow {
     }
   }
 
-  /** From now on the places in files with gaps move when they are told to, and nothing is added to those files. */
+  /**
+   * Marks the files that have gaps for compaction: appends to them stop, and `OverflowRef.move` relocates their values.
+   */
   leave(): void {
     for (const part of this.#parts) part.leaving = part.needed < part.written + part.buffered;
     if (this.#current?.leaving === true) this.#current = null;
   }
 
-  /** A place in it was released. */
+  /** Called when a value in `part` is released. Frees the part if no values remain. */
   emptied(part: Part): void {
     if (part.places > 0 || !this.#parts.has(part)) return;
     if (part === this.#current && part.written === 0) {
-      part.buffered = 0; // nothing of it is on the disk
+      part.buffered = 0; // Nothing was flushed yet, so the part can be reused.
       return;
     }
     if (part === this.#current) this.#current = null;

@@ -4,7 +4,7 @@ export interface Prng {
   next(): number;
   /** An integer in [0, bound); `bound` between 1 and 2^32. */
   int(bound: number): number;
-  /** A generator of its own, seeded from this one: drawing from it does not disturb this one. */
+  /** Returns an independent generator that is seeded from this one. */
   fork(): Prng;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A field of /proc/PID/stat by its number in proc(5), from 3 (the state) on; "" when there is no such field. The second
- * one is the program's name in parentheses, which may hold spaces and parentheses: fields are counted from the last one.
+ * Returns field `number` (3 or higher, as in proc(5)) of /proc/PID/stat, or "" if it is absent. Counting starts after
+ * the last `)`, because field 2, the program name, may contain spaces and parentheses.
  */
 export function procStatField(stat: string, number: number): string {
   return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[number - 3] ?? "";

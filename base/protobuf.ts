@@ -2,14 +2,16 @@ import { emptyBytes, fromUtf8 } from "./bytes.ts";
 import { BackwardWriter } from "./protobuf_writer.ts";
 
 /**
- * Protocol Buffers (proto3) by table: a schema says which messages there are, their fields' numbers and kinds, and
- * TypeScript derives their types from it, so nothing is generated. Source: protobuf.dev, "Encoding".
+ * A proto3 schema, which lists each message's fields with their numbers and kinds. TypeScript infers the message types
+ * from it, so no code is generated. The wire format follows protobuf.dev, "Encoding".
  */
 export type Schema = {
   readonly [message: string]: { readonly [field: string]: readonly [number: number, kind: string] };
 };
 
-/** How a scalar is seen: `int64` as a safe integer (beyond it is cut to the largest), `id64` and `uid64` as all 64 bits. */
+/**
+ * The TypeScript type of each scalar kind. `int64` is clamped to a safe integer; `id64` and `uid64` keep all 64 bits.
+ */
 interface Scalars {
   readonly bytes: Uint8Array;
   readonly string: string;
@@ -41,7 +43,7 @@ type InputElement<S extends Schema, K extends string> = K extends keyof Scalars 
   : K extends keyof S ? InputOf<S, K>
   : never;
 
-/** A message to encode: what is absent is not sent. */
+/** A message to encode. Undefined fields are omitted. */
 export type InputOf<S extends Schema, N extends keyof S> = {
   readonly [F in keyof S[N]]?: InputValue<S, S[N][F][1]> | undefined;
 };
@@ -67,11 +69,11 @@ interface MessagePlan {
 
 export interface Codec<S extends Schema> {
   encode<N extends keyof S & string>(name: N, value: InputOf<S, N>): Uint8Array;
-  /** Bytes fields are views into `bytes`. @throws ProtobufError */
+  /** Decodes a message. Its `bytes` fields are views into the input. @throws ProtobufError */
   decode<N extends keyof S & string>(name: N, bytes: Uint8Array): MessageOf<S, N>;
 }
 
-/** Messages in messages: more than any schema of ours nests, fewer than would exhaust the stack. */
+/** The nesting limit: deeper than any of our schemas, but too shallow to overflow the stack. */
 const depthMax = 200;
 const zeros: Readonly<Record<string, unknown>> = {
   bytes: emptyBytes,
@@ -95,7 +97,7 @@ export function protobufCodec<const S extends Schema>(schema: S): Codec<S> {
     const byNumber = new Map<number, FieldPlan>();
     const zero: Record<string, unknown> = {};
     const plan = { fields, byNumber, zero };
-    plans.set(name, plan); // before its fields: messages may hold themselves
+    plans.set(name, plan); // Registered before its fields, because messages can be recursive.
     for (const [field, [number, type]] of Object.entries(message)) {
       const repeated = type.startsWith("repeated ");
       const kind = repeated ? type.slice("repeated ".length) : type;
@@ -114,7 +116,7 @@ export function protobufCodec<const S extends Schema>(schema: S): Codec<S> {
     },
     decode<N extends keyof S & string>(name: N, bytes: Uint8Array) {
       const reader = new Reader(bytes);
-      // The plan was made from the very table that the type is derived from.
+      // The cast is safe because the plan and the type are derived from the same schema.
       return readMessage(reader, planOf(name), bytes.length, 0) as MessageOf<S, N>;
     },
   };
@@ -159,13 +161,13 @@ function readMessage(reader: Reader, plan: MessagePlan, end: number, depth: numb
       reader.skip(wireType, end);
       continue;
     }
-    const packed = field.repeated && wireType === 2 && field.message === null && !isText(field.kind);
+    const packed = field.repeated && wireType === 2 && field.message === null && !isLengthDelimited(field.kind);
     if (packed) {
       const until = reader.length(end);
       while (reader.at < until) append(message, field, readScalar(reader, field, until));
       continue;
     }
-    if (wireType !== (field.message !== null || isText(field.kind) ? 2 : 0)) {
+    if (wireType !== (field.message !== null || isLengthDelimited(field.kind) ? 2 : 0)) {
       reader.skip(wireType, end);
       continue;
     }
@@ -181,10 +183,10 @@ function readMessage(reader: Reader, plan: MessagePlan, end: number, depth: numb
 function append(message: Record<string, unknown>, field: FieldPlan, value: unknown): void {
   const list = message[field.name];
   if (Array.isArray(list) && list !== undefined && list.length > 0) list.push(value);
-  else message[field.name] = [value]; // the empty list belongs to all messages
+  else message[field.name] = [value]; // The default empty array is shared, so it must not be modified.
 }
 
-function isText(kind: string): boolean {
+function isLengthDelimited(kind: string): boolean {
   return kind === "bytes" || kind === "string";
 }
 
@@ -217,7 +219,7 @@ class Reader {
     this.#bytes = bytes;
   }
 
-  /** A tag or a length: at most 2^35. */
+  /** Reads a tag or a length, which must be below 2^35. */
   varint(end: number): number {
     let value = 0;
     for (let scale = 1; scale < 2 ** 35; scale *= 128) {
@@ -242,9 +244,9 @@ class Reader {
     return long < BigInt(Number.MIN_SAFE_INTEGER) ? Number.MIN_SAFE_INTEGER : Number(long);
   }
 
-  /** Unsigned. */
+  /** Reads a varint as an unsigned 64-bit integer. */
   long(end: number): bigint {
-    let low = 0; // 49 bits
+    let low = 0; // The low 49 bits.
     let scale = 1;
     for (let i = 0; i < 7; i++) {
       const byte = this.#byte(end);
@@ -261,7 +263,7 @@ class Reader {
     throw new ProtobufError("A varint has more than 10 bytes");
   }
 
-  /** Reads a length; answers where it ends. */
+  /** Reads a length prefix and returns the offset at which the field ends. */
   length(end: number): number {
     const length = this.varint(end);
     const until = this.at + length;

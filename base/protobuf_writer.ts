@@ -1,12 +1,12 @@
 import { utf8 } from "./bytes.ts";
 
 /**
- * Writes a protobuf message from its end to its beginning: the length of what is inside is then known when its prefix is
- * written, and nothing is measured twice or moved. So the last field comes first, and a list's last item.
+ * Writes a protobuf message back to front, so that each length is known when its prefix is written and nothing is
+ * measured twice or moved. Callers must write fields and list items in reverse order.
  */
 export class BackwardWriter {
   #bytes: Uint8Array<ArrayBuffer>;
-  /** Everything from here to the end is written. */
+  /** The offset of the first written byte. It decreases with each write. */
   #at: number;
 
   constructor(capacity = 1024) {
@@ -72,7 +72,7 @@ export class BackwardWriter {
     }
   }
 
-  /** The tag of a varint field, after its value. */
+  /** Writes a varint field: first the value, then the tag that precedes it. */
   varintField(number: number, value: number | bigint): void {
     this.varint(value);
     this.varint(number << 3);

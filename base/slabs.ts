@@ -1,21 +1,21 @@
 import { brief } from "./byte_pool.ts";
 import { invariant } from "./assert.ts";
 
-/** The first slab of a length, and the largest: each is as large as all before it, so that few values take little. */
+/** Slab sizes double within a size class, from the first to the largest, so that few values need little memory. */
 const firstSlabBytes = 8 * 1024;
 const largestSlabBytes = 256 * 1024;
-/** Lengths of cells: multiples of this up to eight of it, then eight steps to each doubling. */
+/** Cell sizes are multiples of this step up to 128 bytes. Above that, there are eight sizes per power of two. */
 const smallestStep = 16;
 const bitsOfFirstSteps = 7;
-/** Longer ones get a buffer of their own. */
+/** Larger values get a buffer of their own. */
 const largestCell = 32 * 1024;
 
 interface Slab {
   readonly bytes: Uint8Array;
   readonly cells: number;
-  /** Numbers of cells that were given back. */
+  /** The indexes of released cells. */
   readonly free: number[];
-  /** Cells from here on were never taken. */
+  /** The index of the first cell that was never allocated. */
   fresh: number;
   used: number;
 }
@@ -25,15 +25,15 @@ interface SizeClass {
   readonly cellBytes: number;
   /** The bytes that the class's slabs take. */
   bytes: number;
-  /** The slabs with a free cell. The oldest is filled first, so that the younger ones may become empty. */
+  /** The slabs with a free cell. The oldest is filled first, so that newer ones can empty out. */
   readonly open: Set<Slab>;
 }
 
-/** Bytes in a slab. */
+/** A handle to a value stored in a slab. */
 export class SlabRef {
   readonly length: number;
   readonly #sizeClass: SizeClass;
-  /** Null: nobody needs it any more. */
+  /** Null after `release`. */
   #slab: Slab | null;
   readonly #cell: number;
 
@@ -48,12 +48,12 @@ export class SlabRef {
     return this.#slab !== null;
   }
 
-  /** A copy: the cell may soon be another's. */
+  /** Returns a copy of the value, which stays valid after its cell is reused. */
   read(): Uint8Array {
     return brief.copy(this.view());
   }
 
-  /** The bytes themselves, until the place is released. */
+  /** Returns the value without copying. The view is valid until `release`. */
   view(): Uint8Array {
     const slab = this.#slab;
     invariant(slab !== null, "a place is read before it is released");
@@ -61,7 +61,7 @@ export class SlabRef {
     return slab.bytes.subarray(from, from + this.length);
   }
 
-  /** The cell is free again. */
+  /** Frees the cell for reuse. */
   release(): void {
     const slab = this.#slab;
     if (slab === null) return;
@@ -70,7 +70,7 @@ export class SlabRef {
     slab.used--;
     slab.free.push(this.#cell);
     open.add(slab);
-    // An empty one goes, unless its cells are the only ones to be had.
+    // Drop an empty slab, unless it is the only one with free cells.
     if (slab.used > 0 || open.size === 1) return;
     open.delete(slab);
     this.#sizeClass.bytes -= slab.bytes.length;
@@ -78,9 +78,8 @@ export class SlabRef {
 }
 
 /**
- * Memory for byte strings that live long and end one by one, by whoever put them there. To the engine's collector a value
- * with a buffer of its own is three objects and an allocation, and one that is old is garbage until the next collection of
- * the whole heap; a cell is taken again at once.
+ * A slab allocator for long-lived byte strings that their owner releases explicitly. A separate buffer per value would
+ * cost three heap objects and linger until the next major GC, whereas a released cell is reused immediately.
  */
 export class Slabs {
   readonly #classes = new Map<number, SizeClass>();
@@ -92,7 +91,7 @@ export class Slabs {
     return bytes;
   }
 
-  /** Copies. */
+  /** Copies `bytes` into a free cell. */
   put(bytes: Uint8Array): SlabRef {
     const sizeClass = this.#classFor(bytes.length);
     const slab = slabWithFreeCell(sizeClass);
@@ -103,7 +102,7 @@ export class Slabs {
     return new SlabRef(sizeClass, slab, cell, bytes.length);
   }
 
-  /** Forgets all slabs. A value stays readable for a holder of its place. */
+  /** Drops all slabs. Existing handles stay readable. */
   clear(): void {
     this.#classes.clear();
   }
@@ -113,7 +112,7 @@ export class Slabs {
     const known = this.#classes.get(cellBytes);
     if (known !== undefined) return known;
     const sizeClass: SizeClass = { cellBytes, bytes: 0, open: new Set() };
-    // One for each of the many lengths of large values would stay for ever.
+    // Large values are not registered: they would leak one size class per distinct length.
     if (length <= largestCell) this.#classes.set(cellBytes, sizeClass);
     return sizeClass;
   }
@@ -129,10 +128,10 @@ function slabWithFreeCell(sizeClass: SizeClass): Slab {
   return slab;
 }
 
-/** At most an eighth more than `length`, but for the shortest. */
+/** Rounds `length` up to a cell size, which adds at most an eighth except for the smallest sizes. */
 function cellBytesFor(length: number): number {
   if (length > largestCell) return length;
-  // How often eight of the smallest steps must be doubled to reach beyond `length - 1`.
+  // The number of times that 128 bytes must be doubled to hold `length`.
   const doublings = Math.max(0, 32 - Math.clz32(Math.max(0, length - 1)) - bitsOfFirstSteps);
   const step = smallestStep << Math.max(0, doublings - 1);
   return Math.max(1, Math.ceil(length / step)) * step;

@@ -1,9 +1,9 @@
 import { toLatin1, utf8 } from "./bytes.ts";
 
-/** A file that is no text, or none that can be read for certain. */
+/** Thrown for a file that is not text, or whose encoding cannot be determined reliably. */
 export class TextFileError extends Error {
   override readonly name = "TextFileError";
-  /** From 1; 0: the whole file. */
+  /** The 1-based line number, or 0 if the error concerns the whole file. */
   readonly line: number;
   constructor(line: number, reason: string, options?: ErrorOptions) {
     super(line === 0 ? reason : `line ${line}: ${reason}`, options);
@@ -14,9 +14,8 @@ export class TextFileError extends Error {
 type Encoding = "utf-8" | "utf-16le" | "utf-16be";
 
 /**
- * The text of a file that people and their editors write: UTF-8, or UTF-16 as Windows has it, with a byte-order mark or
- * without; lines end with `\n`, whatever they ended with. Older code pages are refused: their bytes mean what their writer's
- * machine says.
+ * Decodes a user's text file as UTF-8 or UTF-16, with or without a byte-order mark, and normalizes line endings to
+ * `\n`. Legacy code pages are rejected, because their meaning depends on the machine that wrote the file.
  * @throws {TextFileError}
  */
 export function textOfFile(bytes: Uint8Array): string {
@@ -27,7 +26,7 @@ export function textOfFile(bytes: Uint8Array): string {
   return text.replace(/\r\n?/g, "\n");
 }
 
-/** Null: UTF-8, or nothing that is known. */
+/** Detects UTF-16 from the first bytes, and returns null otherwise. Throws for UTF-32, gzip and zip files. */
 function encodingOf(bytes: Uint8Array): Exclude<Encoding, "utf-8"> | null {
   const [a = -1, b = -1, c = -1, d = -1] = bytes;
   if (a === 0x1f && b === 0x8b) throw new TextFileError(0, "it is compressed: unpack it first (gunzip)");
@@ -37,7 +36,7 @@ function encodingOf(bytes: Uint8Array): Exclude<Encoding, "utf-8"> | null {
   }
   if (a === 0xff && b === 0xfe) return "utf-16le";
   if (a === 0xfe && b === 0xff) return "utf-16be";
-  // Without a mark: two letters of plain ASCII tell.
+  // Without a byte-order mark, UTF-16 is recognized by two leading ASCII characters.
   if (a > 0 && b === 0 && c > 0 && d === 0) return "utf-16le";
   return a === 0 && b > 0 && c === 0 && d > 0 ? "utf-16be" : null;
 }
@@ -54,22 +53,22 @@ function decodeUtf8(bytes: Uint8Array): string {
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch (cause) {
-    const at = firstForeignByte(bytes);
+    const at = firstInvalidByte(bytes);
     const byte = (bytes[at] ?? 0).toString(16).toUpperCase().padStart(2, "0");
     const line = lineAt(toLatin1(bytes.subarray(0, at)), at);
     throw new TextFileError(line, `not in UTF-8 (byte ${byte}): save the file as UTF-8`, { cause });
   }
 }
 
-/** Where the first letter that is none begins. */
-function firstForeignByte(bytes: Uint8Array): number {
+/** Returns the offset of the first byte that is not valid UTF-8. */
+function firstInvalidByte(bytes: Uint8Array): number {
   const text = new TextDecoder("utf-8", { fatal: false, ignoreBOM: true }).decode(bytes);
   let [from, offset] = [0, 0];
   for (;;) {
     const at = text.indexOf("\ufffd", from);
     if (at < 0) return offset;
     offset += utf8(text.slice(from, at)).length;
-    // The sign for a foreign byte may itself be written.
+    // Skip a U+FFFD that is really in the file rather than produced by the decoder.
     if (bytes[offset] !== 0xef || bytes[offset + 1] !== 0xbf || bytes[offset + 2] !== 0xbd) return offset;
     [from, offset] = [at + 1, offset + 3];
   }

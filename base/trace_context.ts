@@ -2,7 +2,7 @@
 export interface TraceContext {
   /** 32 lower-case hexadecimal digits, not all zero. */
   readonly traceId: string;
-  /** 16 of them, not all zero. */
+  /** 16 lower-case hexadecimal digits, not all zero. */
   readonly spanId: string;
   /** Whether the caller records its spans, and so the callee should too. */
   readonly sampled: boolean;
@@ -15,8 +15,8 @@ const sampledFlag = 1;
 const pattern = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/;
 
 /**
- * Reads a `traceparent` header; null when it is malformed, which a receiver treats as no header at all. A version yet to
- * come may have more behind the flags; of version 00 that is an error.
+ * Parses a `traceparent` header. Returns null if it is malformed, which receivers treat as absent. Extra fields after
+ * the flags are allowed in future versions, but not in version 00.
  * @see W3C Trace Context, https://www.w3.org/TR/trace-context/#traceparent-header
  */
 export function parseTraceparent(header: string): TraceContext | null {
@@ -26,17 +26,17 @@ export function parseTraceparent(header: string): TraceContext | null {
   return { traceId, spanId, sampled: (Number.parseInt(flags, 16) & sampledFlag) !== 0 };
 }
 
-/** The header, of version 00. */
+/** Formats a `traceparent` header of version 00. */
 export function formatTraceparent({ traceId, spanId, sampled }: TraceContext): string {
   return `00-${traceId}-${spanId}-${sampled ? "01" : "00"}`;
 }
 
-/** Trace and span id as bytes. Only contexts that are sampled travel this way. */
+/** Encodes the trace ID and span ID as bytes. There is no flag, so use it only for sampled contexts. */
 export function encodeTraceContext({ traceId, spanId }: TraceContext): Uint8Array {
   return Uint8Array.fromHex(traceId + spanId);
 }
 
-/** Null for bytes of another length, or an id of zeros. */
+/** Decodes the output of {@linkcode encodeTraceContext}. Returns null for a wrong length or an all-zero ID. */
 export function decodeTraceContext(bytes: Uint8Array): TraceContext | null {
   if (bytes.length !== traceContextBytes) return null;
   const digits = bytes.toHex();

@@ -2,7 +2,7 @@
 
 export interface Hash {
   update(bytes: Uint8Array): void;
-  /** Ends it. */
+  /** Finalizes the hash. It cannot be updated afterwards. */
   digest(): Uint8Array;
 }
 
@@ -10,10 +10,10 @@ export type Compression = "none" | "gzip" | "zstd";
 
 export interface Archives {
   sha256(): Hash;
-  /** Any number of gzip members or zstd frames, one after the other. Fails when they are damaged or break off. */
+  /** Decompresses concatenated gzip members or zstd frames. Fails on corrupt or truncated input. */
   decompress(bytes: AsyncIterable<Uint8Array>, compression: Compression): AsyncIterable<Uint8Array>;
   compress(bytes: AsyncIterable<Uint8Array>, compression: Compression): AsyncIterable<Uint8Array>;
-  /** @param directory absolute, is there */
+  /** @param directory the absolute path of an existing directory */
   openTree(directory: string): FileTree;
 }
 
@@ -35,52 +35,54 @@ export type TreeKind = "file" | "directory" | "link" | "character" | "block" | "
 export interface TreeEntry extends FileAttributes {
   readonly kind: TreeKind;
   readonly sizeBytes: number;
-  /** Names of one file share it. */
+  /** Identifies the file. Hard links to one file have the same value. */
   readonly inode: string;
   readonly names: number;
   readonly major: number;
   readonly minor: number;
 }
 
-/** A new file. */
+/** A newly created file that is open for writing. */
 export interface TreeFile {
   write(offset: number, bytes: Uint8Array): void;
-  /** The size, where its end was never written. */
+  /** Sets the file's size, for a file that ends in a hole. */
   truncate(sizeBytes: number): void;
   close(): void;
 }
 
 /**
- * Files below one directory, written and read synchronously: for programs that do nothing else. A path is relative, its
- * parts are neither `.` nor `..`, "" is the directory itself; it holds a character for each byte, since names need not be
- * UTF-8. No link at a path's end is ever followed. Whoever calls sees to it that there is none on the way. All throw
- * {@linkcode DiskError}, of kind `permission` for what only a machine's root may do.
+ * Synchronous access to the files below one directory, for programs that can afford to block. Paths are relative, have
+ * no `.` or `..` components, and "" is the directory itself. They are latin1 strings, since names need not be UTF-8. A
+ * symlink in the last component is never followed; the caller must ensure that no earlier component is one. Methods
+ * throw {@linkcode DiskError}, of kind `permission` for operations that need root on the host.
  */
 export interface FileTree {
-  /** Whether files can be given to others, and devices made: within limits, in a user namespace. */
+  /** Whether the process can change file owners and create devices. A user namespace allows this only in part. */
   readonly privileged: boolean;
   makeDirectory(path: string): void;
   makeFile(path: string): TreeFile;
   makeLink(path: string, target: string): void;
-  /** Another name of what is at `existing`. */
+  /** Creates a hard link to `existing`. */
   makeName(path: string, existing: string): void;
   makeDevice(path: string, kind: "character" | "block" | "fifo", major: number, minor: number): void;
-  /** With all that is below it; missing is not an error. */
+  /** Removes `path` recursively. A missing path is not an error. */
   remove(path: string): void;
-  /** The owner as far as the machine lets us; it takes extended attributes away. A link has no mode. */
+  /** Sets mode (not on symlinks), time and, where permitted, owner. Changing the owner clears extended attributes. */
   setAttributes(path: string, kind: TreeKind, attributes: FileAttributes): void;
-  /** An attribute such as `security.capability`. */
+  /** Sets an extended attribute such as `security.capability`. */
   setExtended(path: string, name: string, value: Uint8Array): void;
   stat(path: string): TreeEntry | null;
-  /** The directory at `path` as a tree. Where somebody else writes, descending by one name at a time follows no link. */
+  /**
+   * Opens a subdirectory as a tree. Descending one component at a time is safe against concurrently created symlinks.
+   */
   openDirectory(path: string): FileTree;
-  /** Sorted. */
+  /** Returns the names in a directory, sorted. */
   list(path: string): string[];
   readLink(path: string): string;
   readExtended(path: string): Map<string, Uint8Array>;
-  /** Up to `length` bytes; fewer only at the end. */
+  /** Reads `length` bytes, or fewer at the end of the file. */
   read(path: string, offset: number, length: number): Uint8Array;
-  /** All that has been written to the disk it is on, by whomever, is durable. */
+  /** Flushes the whole file system that holds the tree, including writes by other processes. */
   sync(): void;
   close(): void;
 }

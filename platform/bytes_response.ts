@@ -1,9 +1,6 @@
 import { concatBytes } from "../base/bytes.ts";
 
-/**
- * A response whose whole body is at hand. A server that writes its own frames takes `whole` as it is, with its
- * length, where reading it out of a stream again would cost more than sending it.
- */
+/** A response with a fully buffered body. A server can send `whole` directly and avoid the cost of a stream. */
 export class BytesResponse extends Response {
   readonly whole: Uint8Array<ArrayBuffer>;
 
@@ -13,7 +10,7 @@ export class BytesResponse extends Response {
   }
 }
 
-/** No bytes are no body, which some statuses demand. */
+/** Creates a buffered response. Empty `bytes` become a null body, which statuses such as 204 require. */
 export function wholeResponse(bytes: Uint8Array<ArrayBuffer>, { status = 200, headers = [] }: ResponseInit): Response {
   return bytes.length === 0 ? new Response(null, { status, headers }) : new BytesResponse(bytes, { status, headers });
 }
@@ -23,8 +20,8 @@ export async function wholeBody(response: Response): Promise<Uint8Array<ArrayBuf
 }
 
 /**
- * The same for a body in several parts, which are never put together: a list of everything. Where it is read as any
- * Response, it streams in chunks of about `chunkBytes`.
+ * A buffered response whose body stays in separate parts, so that a large list is never concatenated. When read as an
+ * ordinary Response, it streams in chunks of about `chunkBytes`.
  */
 export class PartsResponse extends Response {
   readonly parts: readonly Uint8Array[];
@@ -55,7 +52,7 @@ function streamOf(parts: readonly Uint8Array[], chunkBytes: number): ReadableStr
   }, { highWaterMark: 0 });
 }
 
-/** A request whose whole body is at hand. Asking any Request for its `body` makes a stream, which `whole` spares. */
+/** A request with a fully buffered body. Reading `whole` avoids the stream that accessing `body` creates. */
 export class BytesRequest extends Request {
   readonly whole: Uint8Array<ArrayBuffer>;
 

@@ -11,7 +11,7 @@ const checkMs = 5_000;
 const periodsMax = 64;
 const rememberedMax = 10_000;
 
-/** A stretch of monotonic time in which the wall clock did not step. Neighbours overlap by the time between two checks. */
+/** An interval of monotonic time without a wall clock step. Adjacent periods overlap by the time between two checks. */
 interface Period {
   readonly fromMs: Millis;
   toMs: Millis;
@@ -32,7 +32,9 @@ export class ClockSteps {
   #current: Period;
   #totalMs = 0;
   #last: { readonly byMs: Millis; readonly atMs: Millis } | null = null;
-  /** The monotonic times of timestamps that the wall clock may reach a second time. */
+  /**
+   * Caches the monotonic time chosen for each rebased timestamp, since the wall clock may pass that timestamp again.
+   */
   readonly #remembered = new Map<string, Millis>();
   readonly #listeners = new Set<() => void>();
 
@@ -55,10 +57,10 @@ export class ClockSteps {
   }
 
   /**
-   * Converts a stored timestamp to the clock as it is set now, so that `now - result` is the time that has really passed. In
-   * doubt it takes the younger age, because deadlines delete things: a timestamp that no known setting of the clock explains
-   * counts from the first call.
-   * @param owner names the object that holds the timestamp
+   * Converts a stored timestamp to the current wall clock, so that `now - result` is the real elapsed time. An
+   * ambiguous timestamp gets the smaller age, because expired deadlines cause deletions. One that matches no known
+   * clock period ages from the first call.
+   * @param owner identifies the object that holds the timestamp
    */
   rebase(owner: string, timeMs: Millis): Millis {
     this.#check();
@@ -88,7 +90,7 @@ export class ClockSteps {
     signal.addEventListener("abort", () => this.#listeners.delete(listener), { once: true });
   }
 
-  /** Checks every few seconds, for an owner that may not ask for a long time. */
+  /** Checks for steps every few seconds, so that they are detected even if no other method is called. */
   watch(timers: Pick<Timers, "schedule">): Timer {
     let timer: Timer;
     const schedule = () => {
@@ -107,7 +109,7 @@ export class ClockSteps {
     const { toMs: checkedMs, offsetMs: formerMs } = this.#current;
     const byMs = offsetMs - formerMs;
     const isStep = Math.abs(byMs) >= stepMsMin;
-    // A process that was paused between the two readings has not seen a step.
+    // Retry if the process was paused between reading the two clocks, which would look like a step.
     if (isStep && this.#clock.monotonic() - beforeMs > stepMsMin / 2) return this.#check();
     this.#current.toMs = beforeMs;
     if (!isStep) return;

@@ -11,29 +11,29 @@ import {
   type WebSocketChannel,
 } from "./mod.ts";
 
-/** The environment of a contract case: two processes of one world, and a directory of its own. */
+/** The environment of a contract test: two processes, both real or both simulated, and a private directory. */
 export interface ContractWorld {
   readonly a: Platform;
   readonly b: Platform;
   /** An empty directory on `a`'s disk. */
   readonly directory: string;
-  /** An address that `listen` takes, of the given kind. */
+  /** Unused addresses that can be passed to `listen`. */
   readonly unixAddress: string;
   readonly tcpAddress: string;
 }
 
 export interface ContractCase {
-  /** A sentence with the symbol and the criterion. */
+  /** The test name: a sentence that states the API and its expected behavior. */
   readonly name: string;
   readonly run: (world: ContractWorld) => Promise<void>;
 }
 
-/** Waits, in either world, until `condition` holds; throws after `limitMs` of that world's time. */
+/** Waits until `condition` holds. Throws after `limitMs` on the platform's clock. */
 async function until(platform: Platform, condition: () => boolean, what: string, limitMs = 5000): Promise<void> {
   await pollUntil(platform, { description: what, timeoutMs: limitMs, intervalMs: 2 }, condition);
 }
 
-/** Distinct content that shows every shift and swap. */
+/** Returns non-repeating test data, so that shifted or swapped bytes are detected. */
 function pattern(length: number): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(length);
   for (let i = 0; i < length; i++) bytes[i] = (i * 31 + (i >> 8) * 7) & 0xff;
@@ -267,7 +267,7 @@ async function framePair(world: ContractWorld, address: string): Promise<{
   return { client, server, close: () => listener.close() };
 }
 
-/** Collects frames; the callback is set in the turn of the call. */
+/** Returns an array that collects the connection's frames. The handler is installed synchronously. */
 function collect(connection: FrameConnection): Uint8Array[] {
   const frames: Uint8Array[] = [];
   connection.onFrame = (frame) => void frames.push(frame);
@@ -454,7 +454,7 @@ const datagramCases: ContractCase[] = [
 
 type Handler = (request: Request, context: RequestContext) => Response | Promise<Response>;
 
-/** Serves `handler` on `b`, gives its URL and a client on `a`; closes both afterwards. */
+/** Serves `handler` on `b` and calls `use` with its URL and a client on `a`. Closes both afterwards. */
 async function serving(
   world: ContractWorld,
   handler: Handler,
@@ -470,7 +470,7 @@ async function serving(
   }
 }
 
-/** A streamed body fed from outside, and whether its consumer has gone. */
+/** Returns a body stream that the test writes to, and that records whether its reader cancelled it. */
 function openBody(): {
   stream: ReadableStream<Uint8Array>;
   write(text: string): void;
@@ -708,7 +708,7 @@ const metricsCases: ContractCase[] = [
   },
 ];
 
-/** Every promise of platform/mod.ts that both worlds keep. */
+/** The tests of platform/mod.ts that both the real and the simulated platform must pass. */
 export const contractCases: readonly ContractCase[] = [
   ...timerCases,
   ...diskCases,

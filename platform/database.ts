@@ -1,18 +1,18 @@
-/** SQLite, with its full-text search FTS5. Synchronous, as SQLite is. Every call may throw a `DiskError`. */
+/** A synchronous interface to SQLite, with FTS5 full-text search. Every call may throw a `DiskError`. */
 
 export type SqlValue = string | number | bigint | null;
 
 export interface Database {
-  /** Several statements without parameters. */
+  /** Runs several statements without parameters. */
   script(sql: string): void;
-  /** One statement. It stays prepared, so `sql` is one of a few constant texts. */
+  /** Runs one statement. Prepared statements are cached without limit, so `sql` must be a constant. */
   run(sql: string, ...parameters: SqlValue[]): void;
-  /** The same, with its result by the names of its columns. Integers must be safe ones. */
+  /** Like `run`, but returns the rows, keyed by column name. Integer results must be safe integers. */
   rows<Row extends Record<string, SqlValue>>(sql: string, ...parameters: SqlValue[]): Row[];
-  /** All of `work` or nothing. When it returns, that is on the disk. */
+  /** Runs `work` atomically. The changes are durable when the call returns. */
   transaction(work: () => void): void;
   close(): void;
 }
 
-/** Makes the file when it is missing. It is this process's alone until closed, and so is `PATH-wal` beside it. */
+/** Opens or creates a database. This process has exclusive use of the file and of `PATH-wal` until it is closed. */
 export type OpenDatabase = (path: string) => Database;

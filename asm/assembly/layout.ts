@@ -1,7 +1,7 @@
 // @ts-nocheck: AssemblyScript, compiled by asm/build.ts.
-// The memory layout, shared by word with asm/layout.ts (layout_test.ts compares the two). Offsets are in elements.
+// The memory layout, which must match asm/layout.ts (layout_test.ts compares the two). Offsets are in elements.
 
-// float64 columns, one value a node; column c starts at base + c * capacity * 8.
+// Indexes of the float64 columns, which hold one value per node. Column c starts at base + c * capacity * 8.
 export const ALLOC_CPU: usize = 0;
 export const ALLOC_MEMORY: usize = 1;
 export const ALLOC_EPHEMERAL: usize = 2;
@@ -26,18 +26,19 @@ export const BALANCE_MEMORY: usize = 18;
 // Scratch space of `score`.
 export const UNSURE: usize = 19;
 
-// A slot (the answers of the static plugins for one pod signature) is three int32 columns.
+// A slot caches the static plugins' results for one pod signature, in three int32 columns.
 export const SLOT_CODE: usize = 0;
 export const SLOT_TAINTS: usize = 1;
 export const SLOT_AFFINITY: usize = 2;
 
-// Reasons, int32 a node: 0 feasible; a static code in the low byte; else bits of NodeResourcesFit.
+// A node's filter reason is an int32: 0 if feasible, else a static plugin's code (low byte) or these NodeResourcesFit
+// bits.
 export const BIT_PODS: i32 = 1 << 8;
 export const BIT_CPU: i32 = 1 << 9;
 export const BIT_MEMORY: i32 = 1 << 10;
 export const BIT_EPHEMERAL: i32 = 1 << 11;
 
-// result block, int32
+// Indexes into the int32 result block.
 export const RESULT_FEASIBLE: usize = 0;
 export const RESULT_MAX_TAINTS: usize = 1;
 export const RESULT_MAX_AFFINITY: usize = 2;

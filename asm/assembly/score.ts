@@ -58,20 +58,20 @@ function column(base: usize, capacity: usize, index: usize): usize {
   return base + index * capacity * 8;
 }
 
-// The entry of the node at `base` in a column.
+// Reads column `index` for the node at `base`.
 @inline
 function entry(base: usize, capacity: usize, index: usize): f64 {
   return load<f64>(column(base, capacity, index));
 }
 
-// Writes one node's lane of both vectors that its group has in a column.
+// Writes one node's lane in each of the two vectors that a column holds for its group of four nodes.
 @inline
 function storeLanes<T>(lane: usize, capacity: usize, index: usize, first: f64, second: T): void {
   store<f32>(column(lane, capacity, index), <f32> first);
   store<T>(column(lane, capacity, index), second, 16);
 }
 
-/** Computes what the loops need of one node from its other columns. */
+/** Computes a node's derived columns (FREE_*, FIT_*, BALANCE_*) from its input columns. */
 export function derive(columns: usize, capacity: usize, index: usize): void {
   const base = columns + index * 8;
   const cpu = entry(base, capacity, ALLOC_CPU);
@@ -85,7 +85,7 @@ export function derive(columns: usize, capacity: usize, index: usize): void {
   store<f64>(column(base, capacity, FREE_PODS), entry(base, capacity, ALLOC_PODS) - entry(base, capacity, USED_PODS));
   const lane = base - (index & 3) * 4;
   if (min(cpu, memory) <= 0 || cpu > MAX_FLOAT32_CAPACITY) {
-    // These give every pod an estimate without a fraction, which is never trusted.
+    // These values make every estimate a whole number, which forces an exact recomputation.
     storeLanes<f32>(lane, capacity, FIT_CPU, 0, 1);
     storeLanes<f32>(lane, capacity, FIT_MEMORY, FIT_OFFSET + 2, 0);
     return;
@@ -101,7 +101,7 @@ export function derive(columns: usize, capacity: usize, index: usize): void {
   storeLanes<i32>(lane, capacity, BALANCE_MEMORY, BALANCE_OFFSET + freeMemory, evenScore);
 }
 
-// The low halves of the int64 lanes of two vectors, as one vector of four nodes.
+// Packs the low halves of the int64 lanes of two vectors into one vector of four nodes.
 @inline
 function narrow(low: v128, high: v128): v128 {
   return v128.shuffle<i32>(low, high, 0, 2, 4, 6);
@@ -126,10 +126,10 @@ function sumLanes(x: v128): i32 {
 }
 
 /**
- * Writes each node's reason and the maxima that normalising needs. Nodes from `count` to the next multiple of four must
- * carry a non-zero slot code.
- * @param extra 0, or the address of a column of more bits: the extended resources that are short
- * @param anyRequest 0 when the pod asks for no resource at all: then only the number of pods is checked
+ * Writes each node's filter reason and the maxima for score normalization. Nodes from `count` to the next multiple of
+ * four must have a non-zero slot code.
+ * @param extra 0, or the address of a column of reason bits for insufficient extended resources
+ * @param anyRequest 0 if the pod requests no resources, in which case only the pod count is checked
  */
 export function filter(
   base: usize,
@@ -149,7 +149,7 @@ export function filter(
   const wantEphemeral = f64x2.splat(ephemeral);
   const one = f64x2.splat(1);
   const podsBit = i32x4.splat(BIT_PODS);
-  // A resource that is not asked for is never short, even where more is used than allocatable.
+  // A resource that the pod does not request never fails the filter, even on an overcommitted node.
   const cpuBit = i32x4.splat(anyRequest != 0 && cpu > 0 ? BIT_CPU : 0);
   const memoryBit = i32x4.splat(anyRequest != 0 && memory > 0 ? BIT_MEMORY : 0);
   const ephemeralBit = i32x4.splat(BIT_EPHEMERAL);
@@ -195,7 +195,7 @@ function leastExact(capacity: f64, requested: f64): i32 {
   return <i32> (((wide - <i64> requested) * 100) / wide);
 }
 
-// NodeResourcesFit's score of any one node: the mean over the resources that it has.
+// Returns one node's exact NodeResourcesFit score: the mean over the resources that the node has.
 function fitOfOne(base: usize, capacity: usize, nonZeroWantCpu: f64, nonZeroWantMemory: f64): i32 {
   const cpu = entry(base, capacity, ALLOC_CPU);
   const memory = entry(base, capacity, ALLOC_MEMORY);
@@ -204,7 +204,7 @@ function fitOfOne(base: usize, capacity: usize, nonZeroWantCpu: f64, nonZeroWant
   return cpu != 0 && memory != 0 ? sum >> 1 : sum;
 }
 
-// NodeResourcesBalancedAllocation's score of any one node. Without both resources the pod changes nothing.
+// Returns one node's exact NodeResourcesBalancedAllocation score. A node without cpu or memory counts as balanced.
 function balanceOfOne(base: usize, capacity: usize, wantCpu: f64, wantMemory: f64): i32 {
   const cpu = entry(base, capacity, ALLOC_CPU);
   const memory = entry(base, capacity, ALLOC_MEMORY);
@@ -213,14 +213,14 @@ function balanceOfOne(base: usize, capacity: usize, wantCpu: f64, wantMemory: f6
   return 50 + ((50 + <i32> ((1 - abs(difference * 0.5)) * 100) - <i32> entry(base, capacity, BALANCE)) >> 1);
 }
 
-// The whole percentage of a resource that two nodes have left with the pod; 0 where more is requested than there is.
+// Returns, for two nodes, the whole percentage of a resource left after placing the pod, or 0 if it is overcommitted.
 @inline
 function left2(allocatable: v128, requested: usize, want: v128): v128 {
   const spare = f64x2.pmax(f64x2.sub(allocatable, f64x2.add(v128.load(requested), want)), f64x2.splat(0));
   return f64x2.trunc(f64x2.div(f64x2.mul(spare, f64x2.splat(100)), allocatable));
 }
 
-// Twice NodeResourcesFit's score of two nodes, with INTEGER_BIAS.
+// Returns twice the NodeResourcesFit score of two nodes, plus INTEGER_BIAS.
 @inline
 function doubledFit2(base: usize, capacity: usize, wantCpu: v128, wantMemory: v128): v128 {
   const cpu = left2(v128.load(column(base, capacity, ALLOC_CPU)), column(base, capacity, NONZERO_CPU), wantCpu);
@@ -228,7 +228,7 @@ function doubledFit2(base: usize, capacity: usize, wantCpu: v128, wantMemory: v1
   return f64x2.add(f64x2.add(cpu, memory), f64x2.splat(INTEGER_BIAS));
 }
 
-// The same of NodeResourcesBalancedAllocation, by upstream's operations in upstream's order.
+// Like `doubledFit2`, for NodeResourcesBalancedAllocation. The order of operations matches kube-scheduler's.
 @inline
 function doubledBalance2(base: usize, capacity: usize, wantCpu: v128, wantMemory: v128): v128 {
   const one = f64x2.splat(1);
@@ -265,7 +265,8 @@ function normalized2(raw: v128, most: v128): v128 {
   return f64x2.add(quotient, f64x2.splat(INTEGER_BIAS));
 }
 
-// The percentage that four nodes have left with the pod, with the offset that `free` has; at least `least`.
+// Returns, for four nodes, the percentage left after placing the pod. It keeps the offset of `free` and is at least
+// `least`.
 @inline
 function left4(free: v128, unit: v128, want: v128, least: v128): v128 {
   return f32x4.pmax(f32x4.sub(free, f32x4.mul(want, unit)), least);
@@ -295,7 +296,7 @@ function estimate(
   const wantMemory = f32x4.splat(<f32> memory);
   const fitWeights = i32x4.splat(fitWeight);
   const balanceWeights = i32x4.splat(balanceWeight);
-  // Anything below one percent counts as none, and a half is far from any doubt.
+  // Less than one percent scores 0. Clamping to 0.5 keeps such an estimate outside the error margin.
   const fitLeast = f32x4.splat(<f32> (FIT_OFFSET + 0.5));
   const balanceLeast = f32x4.splat(<f32> BALANCE_OFFSET);
   const trusted = i32x4.splat(2 * MARGIN);
@@ -303,7 +304,7 @@ function estimate(
   let unsure = column(base, capacity, UNSURE);
   for (let slim: usize = 0; slim < count << 2; slim += 16) {
     const wide = slim << 1;
-    // Round amounts of cpu often leave a whole percentage, so it is divided exactly, not estimated.
+    // Round cpu amounts often leave a whole percentage, which an estimate cannot resolve, so cpu is divided exactly.
     const spareCpu = f32x4.pmax(f32x4.sub(v128.load(fitCpu + wide), fitWantCpu), zero);
     const unitMemory = v128.load(fitMemory + wide, 16);
     const fit = f32x4.add(
@@ -339,9 +340,9 @@ function scoreNormalized(raw: usize, count: usize, scores: usize, most: i32, wei
 }
 
 /**
- * Scores the nodes that `filter` found feasible (-1 for the others) and finds the best score and how many have it.
- * The weights are whole numbers; 0: that plugin stays out, as NodeResourcesBalancedAllocation does for a pod that
- * requests neither cpu nor memory.
+ * Scores the nodes that `filter` found feasible (others get -1), and finds the best score and the number of ties.
+ * Weights are integers. 0 disables a plugin, such as NodeResourcesBalancedAllocation for a pod that requests neither
+ * cpu nor memory.
  */
 export function score(
   base: usize,
@@ -393,11 +394,11 @@ export function score(
 
   const untainted = i32x4.splat(100 * taintsWeight);
   const zero = i32x4.splat(0);
-  // Each lane keeps its own best score, and how often it has seen it.
+  // Each lane tracks its own best score and tie count.
   let best = i32x4.splat(-1);
   let ties = zero;
   for (let slim: usize = 0; slim < count << 2; slim += 16) {
-    // All bits set is -1.
+    // For an infeasible node the comparison sets all bits, which makes its score -1.
     const total = v128.or(i32x4.add(v128.load(scores + slim), untainted), i32x4.gt_s(v128.load(reasons + slim), zero));
     v128.store(scores + slim, total);
     ties = v128.andnot(ties, i32x4.gt_s(total, best));
@@ -409,7 +410,7 @@ export function score(
   store<i32>(result + RESULT_TIES * 4, most < 0 ? 0 : sumLanes(v128.and(ties, i32x4.eq(best, i32x4.splat(most)))));
 }
 
-/** The index of the `tie`-th node (from 0) whose score is `best`; -1 when there are not so many. */
+/** Returns the index of the `tie`-th node (from 0) whose score is `best`, or -1 if there are fewer such nodes. */
 export function pick(scores: usize, count: usize, best: i32, tie: i32): i32 {
   const wanted = i32x4.splat(best);
   let left = tie;
@@ -426,7 +427,7 @@ export function pick(scores: usize, count: usize, best: i32, tie: i32): i32 {
   return -1;
 }
 
-/** The index of the first node from `from` on whose score is above `bar`; `count` or more when there is none. */
+/** Returns the index of the first node at or after `from` that scores above `bar`, or at least `count` if none does. */
 export function firstAbove(scores: usize, count: usize, from: usize, bar: i32): i32 {
   const bars = i32x4.splat(bar);
   for (let i = from; i < count; i += 4) {

@@ -1,7 +1,7 @@
 import { plain } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
-/** Powers of 1000 and, with an i, of 1024. */
+/** Unit prefixes in ascending order. They are powers of 1000, or of 1024 when followed by `i`. */
 const prefixes = "kmgtpe";
 
 /** `8589934592`, `8Gi`, `1.5GiB`, `1,5 Gi`, `2 GB` -> bytes. */
@@ -10,7 +10,7 @@ export function byteCount(text: string): number {
   const [, number = "", prefix = "", binary, unit] = /^(\d+(?:[.,]\d+)?) ?([kmgtpe]?)(i?)(b|bytes?)?$/i.exec(value) ??
     [];
   if (number === "" || (prefix === "" && binary === "i")) throw new ValueError("Not a size such as 512Mi, 8Gi or 2GB.");
-  // Kubernetes's m is a thousandth, and nobody means that of bytes.
+  // In Kubernetes `m` means milli, which is never intended for bytes.
   if (prefix === "m" && binary === "" && unit === undefined) {
     throw new ValueError(`Ambiguous: write ${number}M for megabytes or ${number}Mi for mebibytes.`);
   }

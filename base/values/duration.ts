@@ -13,7 +13,7 @@ const unitMs: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** Longer words for the units, by how they begin. */
+/** Maps spelled-out unit names to their abbreviations. */
 const words: readonly (readonly [RegExp, string])[] = [
   [/^(msecs?|millis|milliseconds?)$/, "ms"],
   [/^(secs?|seconds?)$/, "s"],
@@ -25,8 +25,8 @@ const words: readonly (readonly [RegExp, string])[] = [
 const part = /\s*(\d+(?:[.,]\d+)?|[.,]\d+)\s*([a-zµμ]+)\s*,?/gy;
 
 /**
- * `1h30m`, `1h 30m`, `5min`, `500ms`, `1.5s` -> whole milliseconds; what is above 0 stays above it.
- * @param bare what a number without a unit counts; absent: only 0 needs none
+ * Parses `1h30m`, `1h 30m`, `5min` or `1.5s` into whole milliseconds. A positive duration never rounds to 0.
+ * @param bare the unit of a number that has none. If undefined, only 0 may omit its unit.
  */
 export function duration(text: string, bare?: "ms" | "s" | "h"): number {
   const value = plain(text).toLowerCase();
@@ -47,17 +47,17 @@ function sumOfParts(value: string): number {
     const [whole, number = "", word = ""] = match;
     const unit = words.find(([pattern]) => pattern.test(word))?.[1] ?? word;
     const factor = unitMs[unit];
-    if (factor === undefined) throw notOne();
+    if (factor === undefined) throw invalidDuration();
     if (/^\d+,\d{3}$/.test(number)) {
       throw new ValueError(`Ambiguous: write ${number.replace(",", "")}${unit} or ${number.replace(",", ".")}${unit}.`);
     }
     sum += Number(number.replace(",", ".")) * factor;
     end = match.index + whole.length;
   }
-  if (end === 0 || end < value.length) throw notOne();
+  if (end === 0 || end < value.length) throw invalidDuration();
   return sum;
 }
 
-function notOne(): ValueError {
+function invalidDuration(): ValueError {
   return new ValueError("Not a duration such as 60s, 2m, 1h30m or 500ms.");
 }

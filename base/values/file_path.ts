@@ -4,16 +4,16 @@ import { ValueError } from "./value_error.ts";
 
 /** The home directory and the variables with which a path is expanded. */
 export interface PathContext {
-  /** Where `~` leads. */
+  /** The directory that `~` expands to. */
   readonly home: string | undefined;
   readonly variable: (name: string) => string | undefined;
-  /** Whether backslashes part folders here. */
+  /** Whether backslashes are path separators. */
   readonly isWindows: boolean;
 }
 
 /**
- * A path as a shell would have handed it over, for those that no shell saw: `~/x`, `$HOME/x`, `${TMP}/x`, `file:///x`.
- * Variables that are not set stay as they are: a file may be called so.
+ * Expands a path that did not pass through a shell: `~/x`, `$HOME/x`, `${TMP}/x`, `file:///x`. Unset variables are left
+ * as they are, because they may be part of a file name.
  */
 export function filePath(text: string, { home, variable, isWindows }: PathContext): string {
   let path = unwrapped(text);
@@ -32,7 +32,7 @@ export function filePath(text: string, { home, variable, isWindows }: PathContex
   return path;
 }
 
-/** A file of Linux may have a backslash in its name, but hardly one after a drive or a dot. */
+/** Rejects Windows-style paths. A backslash is legal on Linux, but unlikely after a drive letter or a leading dot. */
 function refuseWindowsPath(path: string): void {
   const [, drive, rest] = /^([A-Za-z]):[\\/](.*)$/s.exec(path) ?? [];
   const slashed = (part: string) => part.replaceAll("\\", "/");

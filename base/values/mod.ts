@@ -1,4 +1,6 @@
-/** Values as people type and paste them, a helper for each type: it takes the value, or names the right form. */
+/**
+ * Parsers for values that users type or paste. Each returns the value, or throws an error that shows the valid form.
+ */
 export { byteCount } from "./byte_count.ts";
 export { duration } from "./duration.ts";
 export { filePath, type PathContext } from "./file_path.ts";

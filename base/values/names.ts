@@ -2,7 +2,7 @@ import { parseImage } from "../image_name.ts";
 import { plain } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
-/** `A, B;C` -> names, without what is empty. */
+/** Splits a list such as `A, B;C` into names, and drops empty ones. */
 export function nameList(text: string): string[] {
   return plain(text).split(/[\s,;]+/).map(plain).filter((name) => name !== "");
 }
@@ -17,7 +17,7 @@ export function objectName(text: string): string {
   );
 }
 
-/** `nginx:1.27`, `ghcr.io/owner/app@sha256:...` */
+/** Validates an image reference such as `nginx:1.27` or `ghcr.io/owner/app@sha256:...`. */
 export function imageReference(text: string): string {
   const reference = plain(text);
   if (parseImage(reference) !== null) return reference;
@@ -26,13 +26,15 @@ export function imageReference(text: string): string {
   throw new ValueError(`Not an image${instead}`);
 }
 
-/** The DNS label that is nearest to `text`, such as `my-cluster` for `My_Cluster`; "" when nothing of it is left. */
+/**
+ * Converts `text` to a valid DNS label, such as `my-cluster` for `My_Cluster`. Returns "" if no character is usable.
+ */
 export function labelLike(text: string, lengthMax: number): string {
   const letters = plain(text).normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
   return letters.replace(/[^a-z0-9]+/g, "-").replace(/^-+/, "").slice(0, lengthMax).replace(/-+$/, "");
 }
 
-/** The word that was hardly meant otherwise than `text`; null: none is near. */
+/** Returns the word that `text` most likely misspells, or null if none is close enough. */
 export function nearest(text: string, words: Iterable<string>): string | null {
   const bare = (word: string) => word.toLowerCase().replace(/[^a-z0-9]/g, "");
   const given = bare(text);
@@ -45,10 +47,10 @@ export function nearest(text: string, words: Iterable<string>): string | null {
   return best?.word ?? null;
 }
 
-/** Longer words are compared by their beginnings. */
+/** Only this many leading characters are compared. */
 const comparedMax = 64;
 
-/** Letters put in, left out, changed, or swapped with their neighbour. */
+/** Counts the insertions, deletions, substitutions and adjacent transpositions that turn one word into the other. */
 function editDistance(first: string, second: string): number {
   const [a, b] = [first.slice(0, comparedMax), second.slice(0, comparedMax)];
   let before: number[] = [];

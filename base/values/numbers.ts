@@ -1,14 +1,14 @@
 import { plain } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
-/** ` 3 ` -> 3. What could be meant otherwise is refused: `0x50`, `5,000`. */
+/** Parses a non-negative decimal integer. Ambiguous notations such as `0x50` and `5,000` are rejected. */
 export function wholeNumber(text: string): number {
   const value = plain(text);
   if (/^\+?\d+$/.test(value) && Number.isSafeInteger(Number(value))) return Number(value);
-  throw new ValueError(`Not a whole number${instead(value)}.`);
+  throw new ValueError(`Not a whole number${plainDigitsHint(value)}.`);
 }
 
-/** Between `low` and `high`, both included. */
+/** Parses an integer between `low` and `high`, inclusive. */
 export function numberBetween(text: string, low: number, high: number): number {
   const value = wholeNumber(text);
   if (value < low || value > high) throw new ValueError(`Between ${low} and ${high}.`);
@@ -25,7 +25,7 @@ export function portNumber(text: string): number {
   return port;
 }
 
-/** `50%`, `0.5`, `0,5` -> a share of 1, above 0. */
+/** Parses `50%`, `0.5` or `0,5` into a fraction in (0, 1]. */
 export function share(text: string): number {
   const [, number = "", percent] = /^(\d*[.,]?\d+) ?(%?)$/.exec(plain(text)) ?? [];
   const value = Number(number.replace(",", ".")) / (percent === "%" ? 100 : 1);
@@ -33,7 +33,7 @@ export function share(text: string): number {
   throw new ValueError("Not a share such as 50% or 0.5.");
 }
 
-/** `true`, and the other words that people and programs have for it. */
+/** Parses a boolean: true/false, yes/no, on/off or 1/0. */
 export function truth(text: string): boolean {
   const value = plain(text).toLowerCase();
   if (["true", "yes", "on", "1"].includes(value)) return true;
@@ -41,8 +41,8 @@ export function truth(text: string): boolean {
   throw new ValueError("Neither true nor false.");
 }
 
-/** Returns half a sentence that gives a number of another notation in plain digits, or "" if the text is no number. */
-function instead(value: string): string {
+/** Returns an error suffix that shows `value` in plain digits, such as ": write 5000", or "" if it is not a number. */
+function plainDigitsHint(value: string): string {
   const grouped = /^\d{1,3}(?:([ ,._'’])\d{3})(?:\1\d{3})*$/.test(value) ? value.replace(/\D/g, "") : value;
   const number = /^(0[xob][0-9a-f]+|\d[\d_]*|\d+[.,]0+|\d+(\.\d+)?e\d+)$/i.test(grouped)
     ? Number(grouped.replace(/[.,]0+$/, "").replaceAll("_", ""))

@@ -1,4 +1,4 @@
-/** A value that cannot be taken. The message is whole sentences for whoever typed it, and names the right form. */
+/** Thrown for an invalid value. Its message is written for the user and shows the valid form. */
 export class ValueError extends RangeError {
   override readonly name = "ValueError";
 }

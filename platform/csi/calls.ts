@@ -8,7 +8,7 @@ export type CsiRequest<M extends CsiMethod> = InputOf<typeof schema, typeof meth
 export type CsiAnswer<M extends CsiMethod> = MessageOf<typeof schema, typeof methods[M][2]>;
 
 export interface Csi {
-  /** @throws GrpcError, or ProtobufError for an answer that cannot be read */
+  /** @throws GrpcError, or ProtobufError if the response is malformed */
   call<M extends CsiMethod>(method: M, request: CsiRequest<M>): Promise<CsiAnswer<M>>;
 }
 
@@ -16,7 +16,7 @@ export interface CsiConnection extends Csi {
   close(): void;
 }
 
-/** A driver. What it leaves out is answered with Unimplemented. */
+/** A CSI driver's implementation. Calls to a missing method fail with Unimplemented. */
 export type CsiHandlers = {
   readonly [M in CsiMethod]?: (
     request: MessageOf<typeof schema, typeof methods[M][1]>,
@@ -24,11 +24,11 @@ export type CsiHandlers = {
 };
 
 const codec = protobufCodec(schema);
-/** The time limits of a driver: for work on a volume (as upstream's kubelet), and for describing itself. */
-const operationMs = 120_000;
-const questionMs = 10_000;
+/** Timeouts for volume operations (the same as in Kubernetes's kubelet) and for identity and capability queries. */
+const operationTimeoutMs = 120_000;
+const queryTimeoutMs = 10_000;
 
-/** Dials with the first call, and again after the connection was lost. */
+/** Returns a CSI client that connects on the first call and reconnects after a lost connection. */
 export function connectCsi(
   socket: string,
   deps: { readonly dial: DialHttp2; readonly timers: Timers },
@@ -36,21 +36,23 @@ export function connectCsi(
 ): CsiConnection {
   const grpc = new GrpcClient({ address: `unix:${socket}`, onLost }, deps);
   const csi = callsOver((method, bytes) =>
-    grpc.unary(pathOf(method), bytes, /Volume|Snapshot/.test(method) ? operationMs : questionMs)
+    grpc.unary(pathOf(method), bytes, /Volume|Snapshot/.test(method) ? operationTimeoutMs : queryTimeoutMs)
   );
   return { ...csi, close: () => grpc.close() };
 }
 
-/** A driver in this process. Messages are encoded all the same, which gives absent fields their zero values. */
+/**
+ * Returns a client for an in-process driver. Messages are still encoded, so that absent fields get their zero values.
+ */
 export function csiInProcess(handlers: CsiHandlers): CsiConnection {
-  return { ...callsOver((method, bytes) => answer(handlers, method, bytes)), close() {} };
+  return { ...callsOver((method, bytes) => dispatch(handlers, method, bytes)), close() {} };
 }
 
-/** A driver, for a gRPC server. */
+/** Wraps a driver's handlers as methods for a gRPC server. */
 export function csiMethods(handlers: CsiHandlers): GrpcMethods {
-  const names = Object.keys(handlers) as CsiMethod[]; // its type has no other keys
+  const names = Object.keys(handlers) as CsiMethod[]; // `CsiHandlers` has no other keys.
   return new Map(
-    names.map((name) => [pathOf(name), { kind: "unary", handle: (bytes) => answer(handlers, name, bytes) }]),
+    names.map((name) => [pathOf(name), { kind: "unary", handle: (bytes) => dispatch(handlers, name, bytes) }]),
   );
 }
 
@@ -67,7 +69,7 @@ function callsOver(send: (method: CsiMethod, request: Uint8Array) => Promise<Uin
   };
 }
 
-async function answer<M extends CsiMethod>(handlers: CsiHandlers, method: M, bytes: Uint8Array): Promise<Uint8Array> {
+async function dispatch<M extends CsiMethod>(handlers: CsiHandlers, method: M, bytes: Uint8Array): Promise<Uint8Array> {
   const handle = handlers[method];
   if (handle === undefined) throw new GrpcError(grpcCode.unimplemented, `method ${method} not implemented`);
   const result = await handle(codec.decode<typeof methods[M][1]>(methods[method][1], bytes));

@@ -5,12 +5,12 @@ export function hasCode(error: unknown, ...codes: (keyof typeof grpcCode)[]): bo
   return error instanceof GrpcError && codes.some((code) => grpcCode[code] === error.code);
 }
 
-/** Whether the driver has given the operation up. After any other failure it may still be at work, or be done. */
+/** Whether the operation has definitely failed. After any other error it may be in progress or have succeeded. */
 export function isFinal(error: unknown): boolean {
   return error instanceof GrpcError && !hasCode(error, "cancelled", "deadlineExceeded", "unavailable", "aborted");
 }
 
-/** As Go prints it, which is what people search for: `rpc error: code = NotFound desc = ...`. */
+/** Formats an error as grpc-go does, so that users can search for it: `rpc error: code = NotFound desc = ...`. */
 export function describeFailure(error: unknown): string {
   if (!(error instanceof GrpcError)) return errorMessage(error);
   const [name] = Object.entries(grpcCode).find(([, code]) => code === error.code) ?? [`code(${error.code})`];

@@ -173,7 +173,7 @@ export function toPairs(map: Readonly<Record<string, string>> = {}): Pair[] {
   return Object.entries(map).map(([key, value]) => ({ key, value }));
 }
 
-/** Sorted, because Go sends a map in another order each time. */
+/** Converts pairs to a map with sorted keys, because Go serializes maps in random order. */
 export function fromPairs(pairs: readonly Pair[] = []): Record<string, string> {
   return Object.fromEntries(pairs.toSorted((a, b) => a.key < b.key ? -1 : 1).map(({ key, value }) => [key, value]));
 }

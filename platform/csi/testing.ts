@@ -12,22 +12,22 @@ export interface TestVolume {
   readonly targets: Set<string>;
 }
 
-/** A driver that keeps books and no data, and tells of every call that CSI forbids in a volume's state. */
+/** A fake CSI driver that tracks volume states but stores no data, and reports each call that violates the CSI spec. */
 export class StrictDriver {
   readonly name: string;
   readonly volumes = new Map<string, TestVolume>();
   readonly snapshots = new Map<string, { readonly of: string; polls: number }>();
   expandsOnNode = false;
-  readonly #broken: (rule: string) => void;
+  readonly #onViolation: (rule: string) => void;
 
-  constructor(name: string, broken: (rule: string) => void) {
+  constructor(name: string, onViolation: (rule: string) => void) {
     this.name = name;
-    this.#broken = broken;
+    this.#onViolation = onViolation;
   }
 
   #require(holds: boolean, rule: string): asserts holds {
     if (holds) return;
-    this.#broken(rule);
+    this.#onViolation(rule);
     throw new GrpcError(grpcCode.failedPrecondition, rule);
   }
 

@@ -5,7 +5,7 @@ import type { Archives } from "../archives.ts";
 import { openFileTree } from "./file_tree.ts";
 import { zstdFrames } from "./zstd_frames.ts";
 
-/** Larger steps spend less on the way between zlib and us: 0.8 s for 275 MB, where 16 KB take twice as long. */
+/** Large chunks reduce the per-call overhead of zlib: 275 MB take 0.8 s, half as long as with 16 KB chunks. */
 const chunkSize = 256 * 1024;
 
 /** Pipes `bytes` through a transform. An error of either ends the iteration. */
@@ -14,7 +14,7 @@ function piped(bytes: AsyncIterable<Uint8Array>, through: Transform): AsyncItera
   return through;
 }
 
-/** Deno's decompressor ends with the first frame, and zstd:chunked has one for each file. */
+/** Decompresses frame by frame, because Deno stops after the first frame and zstd:chunked has one per file. */
 async function* unzstd(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const frame of zstdFrames(bytes)) yield* piped(frame, zlib.createZstdDecompress({ chunkSize }));
 }

@@ -10,13 +10,13 @@ export interface Identified {
   readonly proxyPeer: PeerIdentity | null;
 }
 
-const nobody: Identified = { peer: null, proxyPeer: null };
+const anonymous: Identified = { peer: null, proxyPeer: null };
 
 /**
- * Tells two authorities' clients apart. TLS says that one of all trusted roots vouches for a certificate, not which
- * one, and names can be alike: so the signatures are checked once more, here, against the roots of each. A proxy's
- * certificate is signed by a root of `proxyCa` itself; what both vouch for, or neither can be shown to, is nobody.
- * @throws NetworkError when the two have a root in common: then each of its clients would be both
+ * Returns a function that determines whether `ca` or `proxyCa` signed a client certificate. TLS does not report which
+ * trusted root matched, and subject names can collide, so the signatures are verified again. A proxy certificate must
+ * be signed directly by a root of `proxyCa`. A certificate that matches both CAs, or neither, is anonymous.
+ * @throws NetworkError if the two CAs share a root
  */
 export function identifyBy(ca: string, proxyCa: string): (socket: TLSSocket) => Identified {
   const [roots, proxyRoots] = [certificatesOf(ca), certificatesOf(proxyCa)];
@@ -26,11 +26,11 @@ export function identifyBy(ca: string, proxyCa: string): (socket: TLSSocket) => 
   }
   return (socket) => {
     const peer = peerOf(socket);
-    if (peer === null) return nobody;
+    if (peer === null) return anonymous;
     const chain = chainOf(socket);
     const [leaf] = chain;
     const isProxy = leaf !== undefined && isIssuedBy(leaf, proxyRoots);
-    if (isProxy === leadsTo(chain, roots)) return nobody;
+    if (isProxy === leadsTo(chain, roots)) return anonymous;
     return isProxy ? { peer: null, proxyPeer: peer } : { peer, proxyPeer: null };
   };
 }
@@ -40,7 +40,7 @@ export function certificatesOf(pem: string): X509Certificate[] {
   return found.map((text) => new X509Certificate(text));
 }
 
-/** The client's certificate first, then each one's issuer, as far as they were sent. */
+/** Returns the certificate chain that the client sent, leaf first. */
 function chainOf(socket: TLSSocket): X509Certificate[] {
   const chain: X509Certificate[] = [];
   let next: unknown = socket.getPeerCertificate(true);

@@ -2,7 +2,7 @@ import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
 import type { CertificateFacts, CertificateRequest, KeyPair, PublicKey, SignRequest, Validity } from "../x509.ts";
 
-/** PEM's outer lines: what Go's pem.Decode looks for. */
+/** Matches the PEM block of a certificate request, as Go's pem.Decode does. */
 const requestPem = /-----BEGIN CERTIFICATE REQUEST-----([\s\S]*?)-----END CERTIFICATE REQUEST-----/;
 
 const subjectAlternativeName = "2.5.29.17";
@@ -53,7 +53,7 @@ export async function sign(
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       ...usageExtensions(wanted.usages),
-      // RFC 5280 4.2.1.6: critical where there is no subject.
+      // RFC 5280 4.2.1.6 requires the extension to be critical if the subject is empty.
       ...(names.length > 0 ? [new x509.SubjectAlternativeNameExtension(names, wanted.names !== undefined)] : []),
       await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
     ],
@@ -63,7 +63,7 @@ export async function sign(
 
 export function selfSigned(host: string, days: number): Promise<KeyPair> {
   const dayMs = 86_400_000;
-  // For machines whose clocks are behind.
+  // Backdate by a day, for machines whose clocks are behind.
   return signItself(host, { notBefore: Date.now() - dayMs, notAfter: Date.now() + days * dayMs }, [
     ...usageExtensions(["server auth"]),
     new x509.SubjectAlternativeNameExtension([{ type: "dns", value: host }]),
@@ -108,7 +108,8 @@ const algorithms = new Map(Object.entries({
 async function generate(keyType: string) {
   const signingAlgorithm = algorithms.get(keyType);
   if (signingAlgorithm === undefined) throw new Error(`unknown key type "${keyType}"`);
-  const keys = await crypto.subtle.generateKey(signingAlgorithm, true, ["sign", "verify"]) as CryptoKeyPair; // none is symmetric
+  // All supported algorithms are asymmetric.
+  const keys = await crypto.subtle.generateKey(signingAlgorithm, true, ["sign", "verify"]) as CryptoKeyPair;
   const key = x509.PemConverter.encode(await crypto.subtle.exportKey("pkcs8", keys.privateKey), "PRIVATE KEY");
   return { keys, key: `${key}\n`, signingAlgorithm };
 }
@@ -120,7 +121,7 @@ function keyTypeOf({ algorithm }: x509.PublicKey): string {
 }
 
 export function read(der: Uint8Array): CertificateFacts | null {
-  // The library would take PEM and hex here too.
+  // Require DER, because the library would also accept PEM and hex.
   if (der[0] !== 0x30) return null;
   try {
     const certificate = new x509.X509Certificate(new Uint8Array(der));
@@ -160,7 +161,7 @@ function alternativeNames(request: x509.Pkcs10CertificateRequest): x509.JsonGene
   return new x509.SubjectAlternativeNameExtension(extension.rawData).names.toJSON();
 }
 
-/** The key's own kind decides the algorithm. */
+/** Imports a CA's private key and selects the signing algorithm for its type. */
 async function authorityKey(pem: string): Promise<{ key: CryptoKey; algorithm: { name: string; hash: string } }> {
   const der = x509.PemConverter.decodeFirst(pem);
   const ecdsa = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
@@ -173,7 +174,7 @@ async function authorityKey(pem: string): Promise<{ key: CryptoKey; algorithm: {
 }
 
 function serialText(bytes: Uint8Array): string {
-  // RFC 5280 4.1.2.2: positive.
+  // Clear the top bit, because RFC 5280 4.1.2.2 requires a positive serial number.
   return Array.from(bytes, (byte, at) => (at === 0 ? byte & 0x7f : byte).toString(16).padStart(2, "0")).join("");
 }
 

@@ -1,7 +1,7 @@
 import type { Clock, Timers } from "../mod.ts";
 import { sleepBy } from "../sleep.ts";
 
-/** setTimeout takes 31 bits; a longer delay is reached in steps. */
+/** The longest delay that setTimeout accepts. Longer delays use a chain of timers. */
 const maxDelayMs = 0x7fffffff;
 
 export function createClock(): Clock {

@@ -2,7 +2,7 @@
 export async function connectDeno(hostname: string, port: number, signal?: AbortSignal): Promise<Deno.TcpConn> {
   signal?.throwIfAborted();
   const own = new AbortController();
-  // Deno 2.9.6 calls this after a successful connect, and loses the descriptor if it throws.
+  // Deno 2.9.6 calls this after a successful connect, and leaks the descriptor if it throws.
   own.signal.throwIfAborted = () => {};
   const abort = () => own.abort();
   signal?.addEventListener("abort", abort);

@@ -3,8 +3,8 @@ import type { Database, SqlValue } from "../database.ts";
 import { DiskError } from "../mod.ts";
 
 /**
- * With an exclusive lock the write-ahead log needs no shared file, so that a full disk can still be read. The cache is
- * small because the kernel has one too, and many databases may be open.
+ * Exclusive locking lets the WAL work without a shared-memory file, so a database on a full disk stays readable. The
+ * cache is small because the kernel caches pages too, and many databases may be open.
  */
 const settings = `PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
   PRAGMA temp_store = MEMORY; PRAGMA cache_size = -512`;
@@ -32,7 +32,7 @@ export function openDatabase(path: string): Database {
   return {
     script,
     run: (sql, ...parameters) => void mapped(() => prepared(sql).run(...parameters)),
-    // The statement's author knows its columns.
+    // The caller is responsible for `Row` matching the statement's columns.
     rows: <Row>(sql: string, ...parameters: SqlValue[]) => mapped(() => prepared(sql).all(...parameters) as Row[]),
     transaction(work) {
       script("BEGIN");
@@ -40,7 +40,7 @@ export function openDatabase(path: string): Database {
         work();
         script("COMMIT");
       } finally {
-        // After some failures SQLite has rolled back by itself.
+        // SQLite rolls back automatically after some errors.
         if (sqlite.isTransaction) script("ROLLBACK");
       }
     },

@@ -3,7 +3,7 @@ import { maxDatagramBytes, maxQueuedDatagrams } from "../limits.ts";
 import { type DatagramAddress, type Datagrams, type DatagramSocket, NetworkError } from "../mod.ts";
 import { ownDatagrams } from "./own_datagrams.ts";
 
-/** An error's code, as node puts it: EADDRINUSE. */
+/** Returns a Node.js error's code, such as EADDRINUSE. */
 function codeOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : "";
 }
@@ -27,7 +27,7 @@ function socketOf(socket: Socket): DatagramSocket {
   };
 }
 
-/** UDP by node:dgram where Deno's own sockets are not to be had. Its module is loaded when it is first needed. */
+/** Uses Deno's UDP sockets if available, and otherwise node:dgram, which is loaded lazily. */
 export function createDatagrams(): Datagrams {
   return ownDatagrams() ?? {
     async bind(address: DatagramAddress, receive): Promise<DatagramSocket> {
@@ -43,7 +43,7 @@ export function createDatagrams(): Datagrams {
         socket.bind(address.port, address.host, resolve);
       });
       socket.removeAllListeners("error");
-      // An ICMP answer to an earlier datagram comes as an error of the socket, which goes on.
+      // ICMP errors for earlier datagrams surface as socket errors. The socket remains usable.
       socket.on("error", () => {});
       socket.on("message", (datagram, from) => receive(datagram, { host: from.address, port: from.port }));
       return socketOf(socket);

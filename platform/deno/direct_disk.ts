@@ -2,9 +2,8 @@ import type { Disk } from "../mod.ts";
 import { DenoFile, directoryMode, fileMode, ignoreMissing, inspected, mappedNow } from "./disk.ts";
 
 /**
- * The same disk, for many small files whose names and first bytes the kernel has in memory: what it answers in microseconds is
- * asked on this thread. A trip to another one costs more than the answer, and on a busy machine each waits for its turn.
- * Whatever may take long goes there all the same: trees that are removed, lists, syncs.
+ * Wraps `disk` so that cheap operations on small, cached files run synchronously. They take microseconds, less than a
+ * thread pool round trip, especially on a busy machine. Recursive removals, listings and syncs stay asynchronous.
  */
 export function directDisk(disk: Disk): Disk {
   return {

@@ -14,20 +14,20 @@ import {
 } from "../mod.ts";
 import { SyncTimes } from "./sync_times.ts";
 
-/** A write of up to this goes to the page cache at once: a trip to another thread and back costs ten times the copy. */
+/** Writes up to this size are synchronous: a thread pool round trip costs ten times the copy to the page cache. */
 const directWriteBytes = 256 * 1024;
 /**
- * A sync after at most so many written bytes runs on this thread, which costs half of what the trip to another one and
- * back costs (docs/adr/0020), as long as the disk is quick: see {@linkcode SyncTimes}.
+ * An fsync of at most this many dirty bytes runs on the main thread while the disk is fast (see {@linkcode SyncTimes}).
+ * That costs half as much as using the thread pool (docs/adr/0020).
  */
 const directSyncBytes = 256 * 1024;
 /**
- * Data that a scratch file has held for this long is flushed to the disk, one file after the other. Left to the kernel,
- * the writes of half a minute go at once, and every sync waits behind them for up to 240 ms (docs/adr/0032). Under load
- * most data in a scratch file is needed for a shorter time, and so is never flushed.
+ * Scratch files are flushed, one at a time, this long after a write. Otherwise the kernel writes back 30 s of data at
+ * once, which stalls every fsync for up to 240 ms (docs/adr/0032). Under load most scratch data is discarded sooner and
+ * is never flushed.
  */
-const scratchRestMs = 8_000;
-/** The last close of a file without a name frees its blocks, in up to 40 ms. A larger one is emptied on another thread first. */
+const scratchFlushDelayMs = 8_000;
+/** Closing an unlinked file frees its blocks, which takes up to 40 ms. Larger files are first truncated off-thread. */
 const directFreeBytes = 1024 * 1024;
 export const fileMode = 0o600;
 const programMode = 0o700;
@@ -41,7 +41,7 @@ function kindOf(error: unknown): DiskErrorKind {
   if (error instanceof Deno.errors.AlreadyExists) return "alreadyExists";
   if (error instanceof Deno.errors.PermissionDenied || error instanceof Deno.errors.NotCapable) return "permission";
   const code = error instanceof Error && "code" in error ? error.code : undefined;
-  // As Node's functions have it.
+  // Errors from node:fs are identified by their code.
   if (code === "ENOENT") return "notFound";
   if (code === "EPERM" || code === "EACCES") return "permission";
   return code === "ENOSPC" || code === "EDQUOT" ? "noSpace" : "io";
@@ -53,7 +53,7 @@ function diskError(error: unknown, doing: string): DiskError {
   return new DiskError(kindOf(error), `Cannot ${doing}: ${message}`, { cause: error });
 }
 
-async function mapped<T>(doing: string, work: () => Promise<T>): Promise<T> {
+async function withDiskError<T>(doing: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
@@ -71,16 +71,15 @@ async function writeAll(file: Deno.FsFile, bytes: Uint8Array): Promise<void> {
   while (at < bytes.length) at += await file.write(at === 0 ? bytes : bytes.subarray(at));
 }
 
-/** Deno has no pwrite: the offset is state of the descriptor, so all calls on one file queue behind each other. */
+/** An open file. Deno has no pwrite, so calls share the descriptor's offset and must be serialized. */
 export class DenoFile implements DiskFile {
   readonly path: string;
   readonly #file: Deno.FsFile;
   readonly #mutex = new Mutex();
   #queued = 0;
   #closed = false;
-  /** Where the descriptor stands, to spare an append its seek; -1 when unknown. */
+  /** The descriptor's offset, or -1 if unknown. Tracking it saves a seek on each append. */
   #position = 0;
-  /** Written since the last sync. */
   #unsyncedBytes = 0;
   readonly #syncTimes = new SyncTimes();
 
@@ -92,7 +91,7 @@ export class DenoFile implements DiskFile {
   #enqueue<T>(doing: string, work: () => Promise<T>): Promise<T> {
     if (this.#closed) return Promise.reject(new DiskError("io", `Cannot ${doing} ${this.path}: closed`));
     this.#queued++;
-    return this.#mutex.run(() => mapped(`${doing} ${this.path}`, work)).finally(() => {
+    return this.#mutex.run(() => withDiskError(`${doing} ${this.path}`, work)).finally(() => {
       this.#queued--;
       if (this.#closed && this.#queued === 0) this.#file.close();
     });
@@ -141,7 +140,7 @@ export class DenoFile implements DiskFile {
   }
 
   size(): Promise<number> {
-    // The kernel has it in memory: to ask another thread for it costs twenty times the answer.
+    // The size is cached in the kernel, so a synchronous stat is twenty times cheaper than an asynchronous one.
     if (this.#queued === 0 && !this.#closed) return this.#sizeNow();
     return this.#enqueue("stat", async () => (await this.#file.stat()).size);
   }
@@ -196,7 +195,9 @@ export function mappedNow<T>(doing: string, work: () => T): T {
   }
 }
 
-/** Runs one after the other. Nothing in a scratch file need outlive its process, so a failure is nobody's. */
+/**
+ * Queues the flush of a scratch file. Flushes run one at a time, and errors are ignored: the data need not be durable.
+ */
 type WriteBack = (sync: () => Promise<void>) => void;
 
 function createWriteBack(): WriteBack {
@@ -208,20 +209,20 @@ function openScratch(directory: string, writeBack: WriteBack): Scratch {
   const file = mappedNow(`open a scratch file in ${directory}`, () => {
     const path = Deno.makeTempFileSync({ dir: directory, prefix: "scratch-", suffix: ".tmp" });
     const opened = Deno.openSync(path, { read: true, write: true });
-    Deno.removeSync(path); // the space is free as soon as the descriptor is closed, however that comes about
+    Deno.removeSync(path); // Once unlinked, the space is freed when the descriptor closes, even on a crash.
     return opened;
   });
   let size = 0;
   let closed = false;
-  let rest: ReturnType<typeof setTimeout> | null = null;
-  function rested(): void {
-    rest = null;
+  let flushTimer: ReturnType<typeof setTimeout> | null = null;
+  function onFlushDue(): void {
+    flushTimer = null;
     writeBack(async () => closed ? undefined : await file.syncData());
   }
   function written(): void {
-    if (rest !== null) return;
-    rest = setTimeout(rested, scratchRestMs);
-    Deno.unrefTimer(rest);
+    if (flushTimer !== null) return;
+    flushTimer = setTimeout(onFlushDue, scratchFlushDelayMs);
+    Deno.unrefTimer(flushTimer);
   }
   return {
     append(bytes) {
@@ -247,7 +248,7 @@ function openScratch(directory: string, writeBack: WriteBack): Scratch {
     },
     close() {
       closed = true;
-      if (rest !== null) clearTimeout(rest);
+      if (flushTimer !== null) clearTimeout(flushTimer);
       if (size <= directFreeBytes) file.close();
       else writeBack(() => file.truncate(0).finally(() => file.close()));
     },
@@ -264,7 +265,7 @@ async function syncDirectory(path: string): Promise<void> {
 }
 
 async function writeFileAtomic(path: string, bytes: Uint8Array, mode: number): Promise<void> {
-  // A name of its own: another process may be writing the same path.
+  // Use a unique name, because another process may be writing the same path.
   const temporary = `${path}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   try {
     {
@@ -280,19 +281,19 @@ async function writeFileAtomic(path: string, bytes: Uint8Array, mode: number): P
   await syncDirectory(directoryOf(path));
 }
 
-/** Also what its owner has closed to itself, as images do with their directories: root would not notice. */
+/** Removes a tree, including directories that deny access to their own owner, as some in images do. */
 async function removeTree(path: string): Promise<void> {
   await requireNoMounts(path);
   try {
     await Deno.remove(path, { recursive: true });
   } catch (error) {
     if (!(error instanceof Deno.errors.PermissionDenied)) throw error;
-    if ((await Deno.lstat(path)).isDirectory) await openDirectories(path);
+    if ((await Deno.lstat(path)).isDirectory) await makeDirectoriesAccessible(path);
     await Deno.remove(path, { recursive: true });
   }
 }
 
-/** A recursive removal would descend into a mounted volume and delete data that belongs to somebody else. */
+/** Throws if anything is mounted below `path`, because a recursive removal would delete the mounted volume's data. */
 async function requireNoMounts(path: string): Promise<void> {
   if (Deno.build.os !== "linux" || !Deno.lstatSync(path).isDirectory) return;
   // Unreadable where /proc is not mounted, and in add-ons, which may read their own files only.
@@ -301,10 +302,10 @@ async function requireNoMounts(path: string): Promise<void> {
   if (mounted !== undefined) throw new Error(`a file system is mounted at ${mounted}; unmount it first`);
 }
 
-async function openDirectories(path: string): Promise<void> {
+async function makeDirectoriesAccessible(path: string): Promise<void> {
   await Deno.chmod(path, 0o700);
   for await (const entry of Deno.readDir(path)) {
-    if (entry.isDirectory) await openDirectories(`${path}/${entry.name}`);
+    if (entry.isDirectory) await makeDirectoriesAccessible(`${path}/${entry.name}`);
   }
 }
 
@@ -354,8 +355,8 @@ async function inspect(path: string): Promise<FileInfo | null> {
 const pathOnly = 0o12000000; // O_PATH | O_CLOEXEC
 
 async function pinned<T>(path: string, use: (path: string) => Promise<T>): Promise<T> {
-  if (Deno.build.os !== "linux") return await use(path); // no containers, so nobody with fewer rights
-  const file = await mapped(`open ${path}`, async () => (await nodeFiles()).open(path, pathOnly));
+  if (Deno.build.os !== "linux") return await use(path); // Only Linux runs containers that could swap in a symlink.
+  const file = await withDiskError(`open ${path}`, async () => (await nodeFiles()).open(path, pathOnly));
   const pin = `/proc/self/fd/${file.fd}`;
   try {
     if (Deno.readLinkSync(pin) !== path) {
@@ -369,7 +370,7 @@ async function pinned<T>(path: string, use: (path: string) => Promise<T>): Promi
   }
 }
 
-/** The number that leaves an owner as it is. */
+/** The ID that tells chown to leave the owner or group unchanged. */
 const unchangedId = 0xffff_ffff;
 
 async function tryLock(path: string, shared: boolean): Promise<DiskLock | null> {
@@ -389,54 +390,55 @@ async function tryLock(path: string, shared: boolean): Promise<DiskLock | null> 
 function watch(directory: string, changed: () => void): DiskWatch {
   const watcher = mappedNow(`watch ${directory}`, () => Deno.watchFs(directory, { recursive: false }));
   async function follow(): Promise<void> {
-    // Reading a file is an event, too.
+    // Ignore the events caused by reading a file.
     for await (const { kind } of watcher) if (kind !== "access") changed();
   }
-  // The directory has gone, most likely: who looks from time to time finds that out.
+  // The directory was most likely deleted. The caller's periodic polling detects that.
   follow().catch(() => {});
   return { close: () => watcher.close() };
 }
 
-/** The machine's disk. `writeFileAtomic` goes through `PATH.RANDOM.tmp`; calls for one path queue behind each other. */
+/** Returns the real disk. `writeFileAtomic` writes `PATH.RANDOM.tmp` first, and is serialized per path. */
 export function createDisk(): Disk {
   const atomicWrites = new KeyedMutex();
   const writeBack = createWriteBack();
   return {
     open(path, options) {
-      return mapped(`open ${path}`, async () => {
+      return withDiskError(`open ${path}`, async () => {
         const { create = false, truncate = false } = options;
         return new DenoFile(path, await Deno.open(path, { read: true, write: true, create, truncate, mode: fileMode }));
       });
     },
-    readFile: (path) => mapped(`read ${path}`, () => Deno.readFile(path)),
+    readFile: (path) => withDiskError(`read ${path}`, () => Deno.readFile(path)),
     writeFileAtomic(path, bytes, options) {
       const mode = options?.isProgram ? programMode : fileMode;
-      return atomicWrites.run(path, () => mapped(`write ${path}`, () => writeFileAtomic(path, bytes, mode)));
+      return atomicWrites.run(path, () => withDiskError(`write ${path}`, () => writeFileAtomic(path, bytes, mode)));
     },
-    rename: (from, to) => mapped(`rename ${from} to ${to}`, () => Deno.rename(from, to)),
+    rename: (from, to) => withDiskError(`rename ${from} to ${to}`, () => Deno.rename(from, to)),
     remove: (path, options) =>
-      mapped(
+      withDiskError(
         `remove ${path}`,
         () => (options?.recursive === true ? removeTree(path) : Deno.remove(path)).catch(ignoreMissing),
       ),
-    mkdir: (path) => mapped(`make directory ${path}`, () => Deno.mkdir(path, { recursive: true, mode: directoryMode })),
-    list: (path) => mapped(`list ${path}`, () => list(path)),
-    directories: (path) => mapped(`list ${path}`, () => list(path, ({ isDirectory }) => isDirectory)),
-    stat: (path) => mapped(`stat ${path}`, () => stat(path)),
-    inspect: (path) => mapped(`inspect ${path}`, () => inspect(path)),
-    setMode: (path, mode) => mapped(`set the mode of ${path}`, () => Deno.chmod(path, mode)),
+    mkdir: (path) =>
+      withDiskError(`make directory ${path}`, () => Deno.mkdir(path, { recursive: true, mode: directoryMode })),
+    list: (path) => withDiskError(`list ${path}`, () => list(path)),
+    directories: (path) => withDiskError(`list ${path}`, () => list(path, ({ isDirectory }) => isDirectory)),
+    stat: (path) => withDiskError(`stat ${path}`, () => stat(path)),
+    inspect: (path) => withDiskError(`inspect ${path}`, () => inspect(path)),
+    setMode: (path, mode) => withDiskError(`set the mode of ${path}`, () => Deno.chmod(path, mode)),
     setOwner: (path, { uid = unchangedId, gid = unchangedId }) =>
-      mapped(`set the owner of ${path}`, async () => (await nodeFiles()).lchown(path, uid, gid)),
+      withDiskError(`set the owner of ${path}`, async () => (await nodeFiles()).lchown(path, uid, gid)),
     pinned,
-    link: (target, path) => mapped(`link ${path} to ${target}`, () => Deno.symlink(target, path)),
-    readLink: (path) => mapped(`read link ${path}`, () => Deno.readLink(path)),
+    link: (target, path) => withDiskError(`link ${path} to ${target}`, () => Deno.symlink(target, path)),
+    readLink: (path) => withDiskError(`read link ${path}`, () => Deno.readLink(path)),
     space: (path) =>
-      mapped(`ask for the space of ${path}`, async () => {
+      withDiskError(`ask for the space of ${path}`, async () => {
         const { bsize, blocks, bavail, files, ffree } = await (await nodeFiles()).statfs(path);
         return { totalBytes: blocks * bsize, freeBytes: bavail * bsize, totalFiles: files, freeFiles: ffree };
       }),
-    syncDirectory: (path) => mapped(`sync directory ${path}`, () => syncDirectory(path)),
-    tryLock: (path, { shared }) => mapped(`lock ${path}`, () => tryLock(path, shared)),
+    syncDirectory: (path) => withDiskError(`sync directory ${path}`, () => syncDirectory(path)),
+    tryLock: (path, { shared }) => withDiskError(`lock ${path}`, () => tryLock(path, shared)),
     openScratch: (directory) => openScratch(directory, writeBack),
     watch,
   };

@@ -1,6 +1,6 @@
 /**
- * A process's first key or TLS handshake costs 45 ms, in which the TLS library gathers entropy from the processor's jitter.
- * This has another thread do that now, while the main one has other work.
+ * Seeds the TLS library on a background thread. Otherwise the first key generation or handshake would spend 45 ms
+ * gathering entropy from CPU jitter.
  */
 export function gatherEntropy(): void {
   crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign"]).catch(() => {});

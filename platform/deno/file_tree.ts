@@ -3,7 +3,7 @@ import type { FileAttributes, FileTree, TreeEntry, TreeFile, TreeKind } from "..
 import { DiskError, type DiskErrorKind } from "../mod.ts";
 import { errnoOf, type Libc, openLibc } from "./libc.ts";
 
-/** From the kernel's headers; those used here are the same on every architecture that Deno runs on. */
+/** Linux ABI constants. These have the same values on every architecture that Deno supports. */
 const writeNew = 0o2000301; // O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC
 const readOnly = 0o2000000; // O_RDONLY | O_CLOEXEC
 const noWait = 0o4000; // O_NONBLOCK: opening a FIFO would wait for its writer
@@ -33,7 +33,7 @@ const errors: Readonly<Record<number, readonly [kind: DiskErrorKind, text: strin
   17: ["alreadyExists", "file exists"],
   20: ["io", "not a directory"],
   21: ["io", "is a directory"],
-  // An id that a user namespace does not map.
+  // EINVAL is returned for an ID that the user namespace does not map.
   22: ["permission", "invalid argument"],
   24: ["io", "too many open files"],
   28: ["noSpace", "no space left on device"],
@@ -46,14 +46,14 @@ const errors: Readonly<Record<number, readonly [kind: DiskErrorKind, text: strin
   122: ["noSpace", "disk quota exceeded"],
 };
 
-/** As the C library takes it: ended by a zero. */
+/** Encodes a latin1 string as a NUL-terminated C string. */
 function cString(text: string): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(text.length + 1);
   for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
   return bytes;
 }
 
-/** One descriptor for the directory; every path is looked up from there. */
+/** Opens `directory` as a tree. Paths are resolved relative to its file descriptor. */
 export function openFileTree(directory: string): FileTree {
   const library = openLibc();
   const libc = library.symbols;
@@ -111,12 +111,13 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
     if (libc.unlinkat(root, relative(path), 0) === 0) return;
     const errno = errnoOf(libc);
     if (errno === 2) return;
-    if (errno !== 21 && errno !== 1) fail("remove", path); // EISDIR; POSIX says EPERM
+    // Linux returns EISDIR for a directory; POSIX specifies EPERM.
+    if (errno !== 21 && errno !== 1) fail("remove", path);
     for (const name of list(path)) remove(`${path}/${name}`);
     if (libc.unlinkat(root, relative(path), removeDirectory) !== 0) fail("remove", path);
   }
 
-  /** Lists a directory by the kernel's own call, because Deno reads only names in UTF-8. */
+  /** Lists a directory with getdents64, because Deno's API only supports UTF-8 names. */
   function list(path: string): string[] {
     const descriptor = libc.openat(root, relative(path), readOnly, 0);
     if (descriptor < 0) fail("open", path);
@@ -160,9 +161,9 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
     remove,
     setAttributes(path, kind, attributes) {
       const { uid, gid, mode } = attributes;
-      // The owner first: changing it takes the set-user-id bit away.
+      // Change the owner first, because chown clears the setuid bit.
       const isOwned = !privileged || libc.fchownat(root, relative(path), uid, gid, noFollow) === 0;
-      // Root of a user namespace gives files to those alone whom it maps.
+      // Ignore EPERM and EINVAL: in a user namespace, chown fails for unmapped IDs.
       if (!isOwned && ![1, 22].includes(errnoOf(libc))) fail("change the owner of", path);
       if (kind !== "link" && libc.fchmodat(root, relative(path), mode, 0) !== 0) fail("change the mode of", path);
       setTimes(path, attributes);

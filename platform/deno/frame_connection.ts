@@ -13,7 +13,7 @@ export interface FrameConnectionOptions {
   readonly monotonic?: () => number;
 }
 
-/** Frames over a wire. What is sent together leaves together, in the next microtask. */
+/** A frame connection over a {@linkcode Wire}. Frames sent in one tick are written together in the next microtask. */
 export class WireFrameConnection implements FrameConnection {
   readonly peer: PeerIdentity | null;
   readonly remote: Address;
@@ -27,13 +27,13 @@ export class WireFrameConnection implements FrameConnection {
   #bufferedBytes = 0;
   #flushing = false;
   /**
-   * After this the peer counts as gone. Its queue would grow for as long as it is away, and far beyond `bufferedBytes`: each
-   * small frame keeps a whole block of a `BytePool` alive.
+   * The connection is dropped if the current write is unfinished at this time. Otherwise the queue for a stalled peer
+   * would grow far beyond `bufferedBytes`, since each small frame retains a whole `BytePool` block.
    */
   #writeDeadlineMs = Infinity;
   readonly #now: () => number;
-  /** A flush is due at the end of this turn. */
-  #waiting = false;
+  /** Whether a flush is scheduled for the end of this tick. */
+  #flushScheduled = false;
   #state: "open" | "closing" | "closed" = "open";
   #deadline: ReturnType<typeof setTimeout> | undefined;
   readonly #start: ReturnType<typeof setTimeout>;
@@ -44,7 +44,7 @@ export class WireFrameConnection implements FrameConnection {
     this.peer = options.peer;
     this.remote = options.remote;
     this.#onClosed = options.onClosed ?? (() => {});
-    // Not in this turn: a read that is ready at once would be delivered before the callbacks are set.
+    // Start reading in a later tick, so that the caller can install its callbacks before any frame arrives.
     this.#start = setTimeout(() => {
       wire.start((chunk) => this.#reader.push(chunk, (frame) => this.#deliver(frame)), (error) => this.#ended(error));
     }, 0);
@@ -63,11 +63,11 @@ export class WireFrameConnection implements FrameConnection {
     this.#queue.push(frame);
     this.#bufferedBytes += frame.length + 4;
     if (!mayWait) return this.#flushSoon();
-    if (this.#flushing || this.#waiting) return;
-    this.#waiting = true;
-    // From a microtask, it runs after all others.
+    if (this.#flushing || this.#flushScheduled) return;
+    this.#flushScheduled = true;
+    // When called from a microtask, nextTick runs after all other microtasks.
     nodeProcess().nextTick(() => {
-      this.#waiting = false;
+      this.#flushScheduled = false;
       this.#flushSoon();
     });
   }
@@ -106,7 +106,7 @@ export class WireFrameConnection implements FrameConnection {
       this.#writeDeadlineMs = Infinity;
       if (this.#state === "closing") this.#finish();
     } catch (error) {
-      // Dropping the rest keeps the promise of bufferedBytes; the reader has the better reason when it ended first.
+      // Drop unsent frames so that `bufferedBytes` stays accurate. Report the error only if not already closing.
       this.#queue = [];
       this.#finish(
         this.#state === "open" ? new NetworkError(`Cannot write: ${String(error)}`, { cause: error }) : undefined,
@@ -141,7 +141,7 @@ export class WireFrameConnection implements FrameConnection {
     else this.#wire.destroy();
     this.#queue = [];
     this.#onClosed();
-    // Never inside close() or send(): callers would be re-entered in the middle of their own change.
+    // Deferred, so that callers of close() and send() are not re-entered.
     queueMicrotask(() => this.onClose(error));
   }
 }

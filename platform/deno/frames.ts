@@ -18,7 +18,7 @@ interface DialOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Dialling and listening alike: nothing has been sent yet. */
+/** Wraps an error from dialing or listening, before anything has been sent. */
 function networkError(doing: string, error: unknown): NetworkError {
   if (error instanceof NetworkError && error.notSent) return error;
   return new NetworkError(`Cannot ${doing}: ${errorMessage(error)}`, {
@@ -26,7 +26,7 @@ function networkError(doing: string, error: unknown): NetworkError {
   });
 }
 
-/** With node:tls, loaded only now: Deno.connectTls can neither set TCP_NODELAY, nor be aborted, nor check another name. */
+/** Dials with lazily loaded node:tls. Deno.connectTls cannot set TCP_NODELAY, be aborted or verify a different name. */
 async function dialTls(
   host: string,
   port: number,
@@ -54,7 +54,7 @@ async function dialWire(address: Address, options: DialOptions): Promise<Wire> {
   return denoWire(await connectDeno(at.host, at.port, signal));
 }
 
-/** Rejects at once when the signal aborts; a wire that comes later is destroyed. */
+/** Dials `address`. An abort rejects immediately, and a connection that completes later is destroyed. */
 async function dial(address: Address, options: DialOptions): Promise<FrameConnection> {
   const { signal } = options;
   if (signal?.aborted) throw signal.reason;
@@ -74,17 +74,18 @@ async function dial(address: Address, options: DialOptions): Promise<FrameConnec
   try {
     return new WireFrameConnection(await Promise.race([wire, abort]), { peer: null, remote: address });
   } catch (error) {
-    wire.catch(() => {}); // it lost the race; its failure has no reader
+    wire.catch(() => {}); // Avoid an unhandled rejection if the dial fails after an abort.
     throw aborted ? signal?.reason : networkError(`dial ${address}`, error);
   } finally {
     signal?.removeEventListener("abort", onAbort);
   }
 }
 
-/** A socket file that nobody listens on is left over from a process that was killed. */
+/** Listens on a Unix socket, replacing a stale socket file that a killed process left behind. */
 async function listenUnix(path: string): Promise<Deno.UnixListener> {
   function listen(): Deno.UnixListener {
-    const before = Deno.umask(0o177); // synchronous, so that no other file is made meanwhile; mode 0600 from the start
+    // Create the socket with mode 0600. This is synchronous, so the umask affects no other file.
+    const before = Deno.umask(0o177);
     try {
       return Deno.listen({ transport: "unix", path });
     } finally {
@@ -106,7 +107,7 @@ async function listenUnix(path: string): Promise<Deno.UnixListener> {
 }
 
 /** The accepted connections that are still open, so that closing the listener closes them. */
-class Accepted {
+class AcceptedConnections {
   readonly #open = new Set<FrameConnection>();
 
   add(wire: Wire, remote: Address, peer: FrameConnection["peer"], accept: (c: FrameConnection) => void): void {
@@ -120,7 +121,7 @@ class Accepted {
   }
 }
 
-/** Takes connections until the listener is closed. ECONNABORTED and EMFILE pass; the pause keeps EMFILE from spinning. */
+/** Accepts connections until the listener closes. Transient errors (ECONNABORTED, EMFILE) are retried after a pause. */
 async function acceptAll(
   listener: Deno.Listener,
   take: (conn: Deno.Conn) => void,
@@ -143,7 +144,7 @@ async function listenPlain(address: Address, accept: (connection: FrameConnectio
   const listener: Deno.Listener = at.kind === "unix"
     ? await listenUnix(at.path)
     : Deno.listen({ hostname: at.host, port: at.port });
-  const accepted = new Accepted();
+  const accepted = new AcceptedConnections();
   let closed = false;
   const accepting = acceptAll(listener, (conn) => {
     if (at.kind === "unix") return accepted.add(denoWire(conn), address, null, accept);
@@ -172,7 +173,7 @@ async function listenWithTls(
   const at = parseAddress(address);
   if (at.kind === "unix") throw new NetworkError("A unix socket takes no TLS: its mode is its guard");
   const { listenTls, peerOf, takeFlowControl } = await import("./tls_server.ts");
-  const accepted = new Accepted();
+  const accepted = new AcceptedConnections();
   let closed = false;
   const server = await listenTls({
     host: at.host,
@@ -180,7 +181,7 @@ async function listenWithTls(
     tls,
     clientCertificates: "require",
     onConnection(socket) {
-      if (closed) return void socket.destroy(); // its handshake was under way
+      if (closed) return void socket.destroy(); // The listener closed during the handshake.
       takeFlowControl(socket);
       const remote = tcpAddress(socket.remoteAddress ?? "", socket.remotePort ?? 0);
       accepted.add(nodeWire(socket), remote, peerOf(socket), accept);
@@ -197,9 +198,9 @@ async function listenWithTls(
 }
 
 /**
- * Frames over unix sockets, TCP with mutual TLS, or plain TCP where no TLS identity is given (tests, one trusted host).
- * A dialled connection's `peer` is null: that the server holds a certificate for the dialled name is checked, its
- * subject is not read. With TLS 1.3 a server that refuses the client's certificate shows as a closed connection.
+ * Carries frames over Unix sockets, mutual TLS or, without a TLS identity, plain TCP (for tests and single hosts). A
+ * dialed connection's `peer` is null: the server's certificate is verified, but its subject is not read. With TLS 1.3,
+ * a rejected client certificate appears as a closed connection.
  */
 export function createFrames(): Frames {
   return {

@@ -2,13 +2,13 @@ import { brief } from "../../base/byte_pool.ts";
 import { NetworkError } from "../mod.ts";
 
 const headerBytes = 4;
-/** The size of a connection's packing buffer: small while it is idle, and bounded once it has been busy. */
+/** A connection's packing buffer starts small, and is not retained beyond the maximum size. */
 const initialBufferBytes = 1024;
 const maxKeptBufferBytes = 512 * 1024;
 
 /**
- * Cuts a byte stream into frames. Each byte is copied once: a frame larger than a chunk is filled in place, so a big
- * frame costs the same per byte as a small one. Frames handed out never change; small ones share a block with others.
+ * Splits a byte stream into frames, copying each byte once, even in frames that span many chunks. Delivered frames are
+ * never modified. Small ones share a pooled block.
  */
 export class FrameReader {
   readonly #maxBytes: number;
@@ -21,7 +21,7 @@ export class FrameReader {
     this.#maxBytes = maxBytes;
   }
 
-  /** Whether the stream stands between two frames. */
+  /** Whether the reader is at a frame boundary. */
   get idle(): boolean {
     return this.#headerFilled === 0 && this.#body === null;
   }
@@ -57,18 +57,18 @@ export class FrameReader {
     }
   }
 
-  /** Where the frame that begins at `at` ends, 0 when it is not all in the chunk. */
+  /** Returns the end offset of the frame that starts at `at`, or 0 if the chunk holds only part of it. */
   #wholeFrame(chunk: Uint8Array, at: number): number {
     if (chunk.length - at < headerBytes) return 0;
-    const end = at + headerBytes + this.#allowed(lengthAt(chunk, at));
+    const end = at + headerBytes + this.#checkLength(lengthAt(chunk, at));
     return end <= chunk.length ? end : 0;
   }
 
   #newBody(): Uint8Array {
-    return brief.take(this.#allowed(lengthAt(this.#header, 0)));
+    return brief.take(this.#checkLength(lengthAt(this.#header, 0)));
   }
 
-  #allowed(length: number): number {
+  #checkLength(length: number): number {
     if (length > this.#maxBytes) throw new NetworkError(`A frame of ${length} bytes is over the maximum`);
     return length;
   }
@@ -80,7 +80,7 @@ function lengthAt(bytes: Uint8Array, at: number): number {
   return length;
 }
 
-/** Bytes to write, a large frame to write behind them or null, and the first frame that is not in either. */
+/** The packed `bytes`, an optional `large` frame to write after them, and the index of the `next` unpacked frame. */
 export interface Packed {
   readonly bytes: Uint8Array;
   readonly large: Uint8Array | null;
@@ -88,8 +88,8 @@ export interface Packed {
 }
 
 /**
- * Puts frames with their headers into as few writes as copying at most `maxCoalescedBytes` a frame allows. It packs into
- * one buffer again and again: what it hands out must have been written before it is asked for the next.
+ * Coalesces frames and their headers into few writes. Frames over `maxCoalescedBytes` are not copied. The buffer is
+ * reused, so each result must be written before the next call to `pack`.
  */
 export class FramePacker {
   readonly #maxCoalescedBytes: number;
@@ -99,10 +99,7 @@ export class FramePacker {
     this.#maxCoalescedBytes = maxCoalescedBytes;
   }
 
-  /**
-   * The next write.
-   * @param from how many of the frames have been written, with what `next` says of the write before
-   */
+  /** Packs the next write, starting at frame index `from`: 0, or `next` from the previous result. */
   pack(frames: readonly Uint8Array[], from: number): Packed {
     let end = from;
     let size = 0;

@@ -8,7 +8,7 @@ import { RequestTimes, type Time } from "./request_times.ts";
 import { type FlowControl, listenTls, peerOf, takeFlowControl } from "./tls_server.ts";
 import { type Beginning, readBeginning } from "./upgraded.ts";
 
-/** The front's record of one back connection. */
+/** The TLS proxy's state for one connection to the backend server. */
 export interface Behind {
   readonly caller: Caller;
   readonly times: RequestTimes;
@@ -16,11 +16,11 @@ export interface Behind {
 
 export interface Front {
   readonly port: number;
-  /** Finds the client behind a source address; undefined for a connection that the front did not make. */
+  /** Looks up a backend connection by its source address. Returns undefined if the TLS proxy did not open it. */
   behind(sourceHost: string, sourcePort: number): Behind | undefined;
-  /** Stops accepting; what is open stays open. */
+  /** Stops accepting new connections, and leaves existing ones open. */
   stopAccepting(): Promise<void>;
-  /** Ends every connection; resolves when all have gone. */
+  /** Destroys every connection, and resolves when all have closed. */
   destroy(): Promise<void>;
 }
 
@@ -29,18 +29,18 @@ export interface FrontOptions {
   readonly port: number;
   readonly tls: TlsIdentity;
   readonly clientCertificates: boolean;
-  /** A second authority, whose clients are `proxyPeer`. */
+  /** The front proxy CA. Clients that it signed are reported as `proxyPeer`. */
   readonly proxyCa?: string;
-  /** The plain server on 127.0.0.1, for HTTP/1.1. */
+  /** The port of the plaintext HTTP/1.1 backend server on 127.0.0.1. */
   readonly backPort: number;
   readonly time: Time;
-  /** Takes a connection on which a request asks to be upgraded; the front keeps none of it but its end. */
+  /** Called to hand over a connection that requests a protocol upgrade. The proxy then only tracks when it closes. */
   readonly onUpgrade: (socket: TLSSocket, flow: FlowControl, begun: Upgrading, caller: Caller) => void;
-  /** Serves a connection on which HTTP/2 was agreed; the result takes no more requests when told so. */
+  /** Serves a connection that negotiated HTTP/2. `announceEnd` sends GOAWAY. */
   readonly serveHttp2: (socket: TLSSocket, caller: Caller) => { announceEnd(): void };
 }
 
-/** One connection of HTTP/1.1. */
+/** An HTTP/1.1 client connection. */
 interface Client {
   readonly socket: TLSSocket;
   readonly flow: FlowControl;
@@ -50,8 +50,8 @@ interface Client {
 export type Upgrading = Beginning & { readonly upgrade: NonNullable<Beginning["upgrade"]> };
 
 /**
- * Any address of 127/8 will do to dial from on Linux. One of 2^24 at random: another local process cannot have placed a
- * request in the back server's queue that comes, as it seems, from the connection that we are about to make.
+ * Picks a random source address in 127/8, all of which is loopback on Linux. Another local process cannot predict it,
+ * and so cannot queue a request that appears to come from the connection we are about to open.
  */
 function sourceHost(): string {
   if (Deno.build.os !== "linux") return "127.0.0.1";
@@ -60,18 +60,17 @@ function sourceHost(): string {
 }
 
 /**
- * Ends TLS with node:tls. HTTP/2 is then served on the socket itself. The bytes of HTTP/1.1 are piped to a plain
- * Deno.serve in the same process: Deno.serve neither asks for client certificates nor sets TCP_NODELAY under TLS.
+ * Terminates TLS with node:tls. HTTP/2 is served directly on the socket. HTTP/1.1 is piped to a plaintext Deno.serve
+ * backend in this process, because Deno.serve cannot request client certificates or set TCP_NODELAY under TLS.
  *
- * The back server learns who is calling by where the back connection comes from. Invariant: a source (address and port)
- * stands for at most one caller, from before its first byte until its connection has ended, and for nobody else for a
- * while after that.
+ * The backend identifies the caller by the source address and port of the piped connection. Invariant: a source maps to
+ * at most one caller for the whole connection, and is quarantined for a while afterwards.
  */
 class TlsFront {
   readonly #options: FrontOptions;
   readonly #identify: (socket: TLSSocket) => Identified;
   readonly #behind = new Map<string, Behind>();
-  /** Sources whose connection has ended, and when, oldest first. */
+  /** The close time of each recently used source address, oldest first. */
   readonly #quarantine = new Map<string, number>();
   readonly #sockets = new Set<Socket>();
   readonly #http2 = new Map<TLSSocket, { announceEnd(): void }>();
@@ -100,7 +99,7 @@ class TlsFront {
   }
 
   accept(socket: TLSSocket): void {
-    if (this.#closed) return void socket.destroy(); // its handshake was under way
+    if (this.#closed) return void socket.destroy(); // The listener closed during the handshake.
     this.#track(socket);
     const flow = takeFlowControl(socket);
     if (socket.alpnProtocol === "h2") {
@@ -126,14 +125,13 @@ class TlsFront {
   }
 
   /**
-   * Tells HTTP/2 clients to go elsewhere, and waits a moment until they have; what they have asked for is still answered.
-   * Closing at once would reset a connection on which a request is just coming, and its client would never hear that
-   * nobody has looked at it.
-   * @param greeting clients that are still in their handshake: they too may have sent a request already
+   * Sends GOAWAY to HTTP/2 clients and waits briefly for them to disconnect, while still serving their open requests.
+   * Closing immediately would reset in-flight requests, and clients could not tell that these are safe to retry.
+   * @param handshaking clients still in the TLS handshake, which may already have sent a request
    */
-  async drain(greeting: readonly Socket[]): Promise<void> {
+  async drain(handshaking: readonly Socket[]): Promise<void> {
     this.#draining = true;
-    const gone = [...this.#http2.keys(), ...greeting].map((socket) =>
+    const gone = [...this.#http2.keys(), ...handshaking].map((socket) =>
       new Promise((resolve) => socket.once("close", resolve))
     );
     for (const served of this.#http2.values()) served.announceEnd();
@@ -171,7 +169,7 @@ class TlsFront {
       const source = `${localAddress}:${port}`;
       if (this.#quarantined(source)) {
         socket.off("close", onEarlyClose);
-        // Dialled before this one is dropped, or the kernel may well hand out the same source again.
+        // Redial before closing this connection, or the kernel may assign the same source again.
         if (triesLeft > 0) this.#dialBack(client, triesLeft - 1, begun);
         else socket.destroy();
         return void back.destroy();
@@ -192,7 +190,7 @@ class TlsFront {
         times.release();
         return this.#options.onUpgrade(socket, client.flow, upgrading, this.#callerBehind(socket));
       }
-      // The server's last bytes may still be on their way to the client. A client that does not read them is cut off.
+      // Let the last response bytes flush, but disconnect a client that does not read them.
       if (socket.destroyed) return;
       let deadline = setTimeout(() => socket.destroy(), slowReaderMs);
       socket.once("close", () => clearTimeout(deadline));
@@ -201,7 +199,7 @@ class TlsFront {
         if (!socket.destroyed) deadline = setTimeout(() => socket.destroy(), lingerMs);
       });
     });
-    // The back server closes its end in turn: by then all of its responses are on their way to the client.
+    // On an upgrade, half-close the backend connection. The backend closes its side after its last response.
     pump(client, back, begun, (request) => {
       upgrading = request;
       back.end();
@@ -213,8 +211,8 @@ class TlsFront {
 }
 
 /**
- * As `socket.pipe(back)`, which would neither hold the client back nor always see it go: {@linkcode takeFlowControl}.
- * @param onUpgrade gets a request that asks for one when those before it are answered; the socket is stopped then
+ * Like `socket.pipe(back)`, but with working backpressure and close detection (see {@linkcode takeFlowControl}).
+ * @param onUpgrade called with an upgrade request, on a paused socket, once all earlier requests have responses
  */
 function pump(
   { socket, flow, times }: Client,

@@ -8,8 +8,8 @@ import { connectTls } from "./tls_client.ts";
 import { nodeWire } from "./wire.ts";
 
 /**
- * `fetch` of `https:` URLs by our own HTTP/2, without proxies, redirects or decompression. Deno's leaves Nagle's algorithm on,
- * with no way to turn it off: a request waits there until the one before it is acknowledged (docs/adr/0052).
+ * Implements `fetch` for `https:` URLs on our own HTTP/2, without proxies, redirects or decompression. Deno's `fetch`
+ * cannot disable Nagle's algorithm, so each request waits until the previous one is acknowledged (docs/adr/0052).
  */
 export function createHttp2Fetch(tls: Partial<TlsIdentity>): Pick<HttpClient, "fetch" | "close"> {
   const fetchers = new Map<string, Http2Fetcher>();

@@ -17,13 +17,12 @@ import type { Wire } from "./wire.ts";
 
 type Body = Uint8Array<ArrayBuffer> | ReadableStream<Uint8Array<ArrayBuffer>> | null;
 
-/** Answers; never rejects. */
+/** Handles one request. It must never reject. */
 export type RequestHandler = (request: Request) => Promise<Response>;
 
 /**
- * Serves one HTTP/2 connection with our own protocol code, on the TLS socket itself: no second hop, and what all
- * streams of a connection have to say in one turn of the event loop leaves in one TLS write. Everything a peer can send
- * is bounded by `platform/http2`.
+ * Serves one HTTP/2 connection directly on the TLS socket. The output of all streams in one event loop turn is sent in
+ * a single TLS write. `platform/http2` enforces limits on everything the peer sends.
  */
 export function serveRequests(wire: Wire, answer: RequestHandler, time: Time): Http2Connection {
   let deadline: ReturnType<typeof setTimeout> | undefined;
@@ -32,7 +31,7 @@ export function serveRequests(wire: Wire, answer: RequestHandler, time: Time): H
     concurrentStreamsMax: http2StreamsPerConnection,
     nuisanceBurst: http2ResetsAtOnce,
     write: (bytes) => wire.write(bytes),
-    // After all microtasks of this turn: a response takes many more of them than the watch's change that goes with it.
+    // Flush after all microtasks, so that a response shares a write with the watch event that is ready before it.
     defer: (flush) => queueMicrotask(() => nodeProcess().nextTick(flush)),
     end: () => wire.close(),
     now: () => performance.now(),
@@ -54,7 +53,9 @@ export function serveRequests(wire: Wire, answer: RequestHandler, time: Time): H
   return connection;
 }
 
-/** `stream` outlives this call; what it refers to afterwards is kept small: there may be thousands of watches. */
+/**
+ * Handles a new stream. Its callbacks capture as little as possible, because there may be thousands of open watches.
+ */
 function receive(
   stream: Http2Stream,
   fields: readonly Field[],
@@ -66,19 +67,19 @@ function receive(
   if (!ended && expected !== undefined && expected <= http2GatheredBytes) {
     const done = times.gathering(stream);
     reply.onBroken = done;
-    return gather(stream, expected, (body) => {
+    return bufferBody(stream, expected, (body) => {
       done();
       void reply.send(fields, body, answer);
     });
   }
-  void reply.send(fields, ended ? null : streamed(stream, reply), answer);
+  void reply.send(fields, ended ? null : streamBody(stream, reply), answer);
 }
 
-/** A short body whole: a Request of bytes is a good deal cheaper than one of a stream. */
-function gather(stream: Http2Stream, expected: number, then: (body: Uint8Array<ArrayBuffer>) => void): void {
+/** Buffers a short request body, because a Request built from bytes is much cheaper than one built from a stream. */
+function bufferBody(stream: Http2Stream, expected: number, then: (body: Uint8Array<ArrayBuffer>) => void): void {
   const body = brief.take(expected);
   let length = 0;
-  // The connection holds the peer to what it announced.
+  // The connection already enforces content-length, so `body` cannot overflow.
   stream.onData = (bytes, ended) => {
     body.set(bytes, length);
     length += bytes.length;
@@ -88,8 +89,8 @@ function gather(stream: Http2Stream, expected: number, then: (body: Uint8Array<A
   };
 }
 
-/** A body as it comes; the peer's window opens as it is read. */
-function streamed(stream: Http2Stream, reply: Reply): ReadableStream<Uint8Array<ArrayBuffer>> {
+/** Streams a request body. The peer's flow control window opens as the body is read. */
+function streamBody(stream: Http2Stream, reply: Reply): ReadableStream<Uint8Array<ArrayBuffer>> {
   const queue: Uint8Array<ArrayBuffer>[] = [];
   let ended = false;
   let wanted: (() => void) | null = null;
@@ -117,9 +118,9 @@ function streamed(stream: Http2Stream, reply: Reply): ReadableStream<Uint8Array<
   }, { highWaterMark: 0 });
 }
 
-/** The answer to one request. */
+/** Sends the response to one request. */
 class Reply {
-  /** The request's body hears that it will not be finished. */
+  /** Called when the stream is reset, to fail a request body that is still being read. */
   onBroken: () => void = () => {};
   readonly #stream: Http2Stream;
   #reader: ReadableStreamDefaultReader<Uint8Array> | null = null;
@@ -129,7 +130,7 @@ class Reply {
     stream.onReset = () => this.#broken();
   }
 
-  /** The stream is over before its answer was. */
+  /** Cleans up when the stream is reset before the response is complete. */
   #broken(): void {
     this.onBroken();
     this.onBroken = () => {};
@@ -142,7 +143,7 @@ class Reply {
     const request = requestOf(fields, body);
     if (request === null) return stream.sendHeaders([[":status", "400"], ["content-length", "0"]], true);
     const response = await answer(request);
-    // Nothing more of the request is wanted: a body that is not read to its end is cut off by the end of the answer.
+    // The request body is no longer needed. Ending the response discards any unread part.
     this.onBroken = () => {};
     if (stream.closed) return void response.body?.cancel().catch(() => {});
     const head = headOf(response);
@@ -156,13 +157,13 @@ class Reply {
     }
     stream.sendHeaders(head);
     if (content instanceof Uint8Array) stream.sendData(content, true);
-    else if (response instanceof PartsResponse) void this.#passParts(response.parts);
-    // Not waited for: a watch of hours would hold on to its request meanwhile.
-    else void this.#pass(content);
+    else if (response instanceof PartsResponse) void this.#sendParts(response.parts);
+    // Not awaited, because a long watch would otherwise keep its request in memory.
+    else void this.#sendStream(content);
   }
 
-  /** As many as the peer takes, in frames as large as it takes. */
-  async #passParts(parts: readonly Uint8Array[]): Promise<void> {
+  /** Sends the parts in batches, with backpressure. */
+  async #sendParts(parts: readonly Uint8Array[]): Promise<void> {
     const stream = this.#stream;
     for (let from = 0; from < parts.length && !stream.closed;) {
       let to = from;
@@ -173,8 +174,8 @@ class Reply {
     }
   }
 
-  /** Chunk by chunk, at the peer's pace. Never rejects. */
-  async #pass(body: ReadableStream<Uint8Array>): Promise<void> {
+  /** Sends a body stream with backpressure. Never rejects. */
+  async #sendStream(body: ReadableStream<Uint8Array>): Promise<void> {
     const stream = this.#stream;
     const reader = body.getReader();
     this.#reader = reader;
@@ -187,7 +188,7 @@ class Reply {
         if (stream.closed) return void reader.cancel().catch(() => {});
       }
     } catch {
-      // The source failed half-way: the peer must not take what it has for the whole.
+      // Reset the stream, so that the peer does not mistake a truncated body for a complete one.
       stream.reset(errorCode.internalError);
     }
   }
@@ -205,7 +206,7 @@ function drained(stream: Http2Stream): Promise<void> {
   });
 }
 
-/** As a server behind TLS sees it: `http:` and the name that the client asked for. Null for what is no request. */
+/** Builds a Request with an `http:` URL, as seen behind TLS termination. Returns null if the headers are invalid. */
 function requestOf(fields: readonly Field[], body: Body): Request | null {
   const headers: [string, string][] = [];
   let method = "";
@@ -216,7 +217,7 @@ function requestOf(fields: readonly Field[], body: Body): Request | null {
     else if (name === ":method") method = value;
     else if (name === ":path") path = value;
     else if (name === ":authority") authority = value;
-    // Extended CONNECT (RFC 8441) was not offered.
+    // Extended CONNECT (RFC 8441) is not supported.
     else if (name === ":protocol") return null;
   }
   if (authority === "") authority = fields.find(([name]) => name === "host")?.[1] ?? "";
@@ -232,7 +233,7 @@ function requestOf(fields: readonly Field[], body: Body): Request | null {
   }
 }
 
-/** Fields of HTTP/1.1's connections have no place here. */
+/** Headers that are not copied into HTTP/2 responses, because they describe an HTTP/1.1 connection or its framing. */
 const connectionFields: ReadonlySet<string> = new Set([
   "connection",
   "content-length",
@@ -243,7 +244,7 @@ const connectionFields: ReadonlySet<string> = new Set([
 
 function headOf({ status, headers }: Response): Field[] {
   const fields: Field[] = [[":status", String(status)]];
-  // As they were set: the web's iterator would first sort and join them.
+  // Prefer the raw header lines, because iterating over Headers sorts and joins them.
   for (const [given, value] of headerLines(headers) ?? headers) {
     const name = given.toLowerCase();
     if (!connectionFields.has(name)) fields.push([name, value]);

@@ -10,7 +10,7 @@ import { denoWire, nodeWire, type Wire } from "./wire.ts";
 
 export interface Http2ServeOptions {
   readonly address: Address;
-  /** Absent: without TLS (h2c by prior knowledge), for tests. Clients must show a certificate signed by `tls.ca`. */
+  /** Enables mutual TLS, with clients verified against `tls.ca`. Tests omit it to use h2c with prior knowledge. */
   readonly tls?: TlsIdentity;
   readonly onStream: (
     stream: Http2Stream,
@@ -20,7 +20,7 @@ export interface Http2ServeOptions {
   ) => void;
 }
 
-/** Joins a connection to its wire. A wire that does not take the last bytes in time is destroyed. */
+/** Runs an HTTP/2 connection over `wire`. After a close, the wire is destroyed if it does not flush in time. */
 export function join(
   wire: Wire,
   options:
@@ -46,7 +46,10 @@ export function join(
   return connection;
 }
 
-/** HTTP/2 with our own protocol code: node:http2 as a server aborts the process (docs/adr/0017-own-http2-for-grpc.md). */
+/**
+ * Serves HTTP/2 with our own code, because node:http2's server aborts the process
+ * (docs/adr/0017-own-http2-for-grpc.md).
+ */
 export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> {
   const at = parseAddress(options.address);
   const connections = new Set<Http2Connection>();
@@ -120,7 +123,7 @@ function listenPlain(hostname: string, port: number): Deno.TcpListener {
   }
 }
 
-/** A client's connection. @throws NetworkError */
+/** Opens an HTTP/2 client connection. @throws NetworkError */
 export async function dialHttp2(
   address: Address,
   options: {
@@ -130,7 +133,7 @@ export async function dialHttp2(
   },
 ): Promise<Http2Connection> {
   const at = parseAddress(address);
-  // Callers give up sooner, but have no way to end the dial.
+  // Callers time out sooner but cannot cancel the dial, so it needs its own deadline.
   using deadline = abortAfter(createTimers(), handshakeTimeoutMs, () => new Error("the handshake takes too long"));
   try {
     const wire = await dialWire(at, options.tls, deadline.signal);

@@ -13,39 +13,39 @@ import { type HttpClient, type HttpClientOptions, NetworkError, type WebSocketCh
 import { besideProxies } from "./proxies.ts";
 import { webSocketChannel } from "./web_socket.ts";
 
-/** One HTTP/2 connection per host, and how many requests it carries now. */
+/** A client that holds one HTTP/2 connection per host, and its number of active requests. */
 interface Slot {
   readonly client: Deno.HttpClient;
   active: number;
 }
 
-/** Deno says in words alone, and in the cause's, how far a request got. */
-function wordsOf(error: unknown): string {
+/** Returns the message of the error's cause, which is the only place where Deno reports how far a request got. */
+function causeMessage(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   return errorMessage(cause);
 }
 
-/** The server's GOAWAY, or its refusal of the stream, says that it has not looked at the request (RFC 9113 8.7). */
-function wasSentAway(error: unknown): boolean {
-  return /error received: (not a result of an error|refused stream)/.test(wordsOf(error));
+/** Whether the request failed with GOAWAY or REFUSED_STREAM, so the server did not process it (RFC 9113 8.7). */
+function wasUnprocessed(error: unknown): boolean {
+  return /error received: (not a result of an error|refused stream)/.test(causeMessage(error));
 }
 
-/** Deno tries once more by itself, but may take the very connection that has just sent it away. */
-async function fetchUntilSeen(url: string, init: RequestInit & { client: Deno.HttpClient }): Promise<Response> {
-  for (let sentAway = 0;; sentAway++) {
+/** Retries unprocessed requests. Deno retries once by itself, but may reuse the connection that refused the request. */
+async function fetchWithRetry(url: string, init: RequestInit & { client: Deno.HttpClient }): Promise<Response> {
+  for (let retries = 0;; retries++) {
     try {
       return await fetch(url, init);
     } catch (error) {
-      if (!wasSentAway(error) || sentAway >= maxSentAway || init.body instanceof ReadableStream) throw error;
+      if (!wasUnprocessed(error) || retries >= maxSentAway || init.body instanceof ReadableStream) throw error;
     }
   }
 }
 
 function noResponse(url: string, error: unknown): NetworkError {
-  const why = wordsOf(error);
+  const why = causeMessage(error);
   return new NetworkError(`No response from ${url}: ${why}`, {
     cause: error,
-    notSent: why.includes("client error (Connect)") || wasSentAway(error),
+    notSent: why.includes("client error (Connect)") || wasUnprocessed(error),
   });
 }
 
@@ -59,15 +59,17 @@ function createClient({ tls, direct }: HttpClientOptions, http2: boolean | "only
   return besideProxies(direct === true, () => Deno.createHttpClient({ ...options, ...identity }));
 }
 
-/** The same body; `done` runs once, when it has ended, failed or been cancelled. A chunk waits while the link says so. */
-function watched(
+/**
+ * Wraps a response body to apply the link's injected faults, and to call `done` when it ends, fails or is cancelled.
+ */
+function trackBody(
   body: ReadableStream<Uint8Array<ArrayBuffer>>,
   link: Link | null,
   done: () => void,
   signal: AbortSignal | null | undefined,
 ): ReadableStream<Uint8Array<ArrayBuffer>> {
   const reader = body.getReader();
-  // fetch() holds its signal weakly: once its Response has been collected, and only the body is in use, an abort is lost.
+  // Handle aborts here: fetch() ignores them once the Response is garbage collected, even if the body is in use.
   const onAbort = () => {
     done();
     void reader.cancel().catch(() => {});
@@ -82,7 +84,7 @@ function watched(
     async pull(controller) {
       try {
         const next = await reader.read();
-        // A cancelled read ends in order; whoever aborted must not take the part for the whole.
+        // A cancelled read looks like a clean end, so throw to mark the body as truncated.
         signal?.throwIfAborted();
         if (link !== null && link.in.condition !== null) await link.in.pass();
         if (!next.done) return controller.enqueue(next.value);
@@ -100,14 +102,14 @@ function watched(
   }, { highWaterMark: 0 });
 }
 
-/** A body whose length is known ends soon by itself and keeps Deno's fast paths; others are counted to their end. */
+/** Whether the body has no known length. Only such bodies are tracked; others end soon and keep Deno's fast paths. */
 function isStreamed(response: Response): boolean {
   return !response.headers.has("content-length") && response.body !== null;
 }
 
 /**
- * Spreads requests over HTTP/2 connections. A server opens at most 200 streams a connection, Deno's fetch keeps one
- * connection a host, and the stream over the limit waits for ever without an error.
+ * Spreads requests over several HTTP/2 connections. Deno's fetch uses one connection per host, and a request beyond the
+ * server's limit of 200 streams per connection hangs without an error.
  */
 class Pool {
   readonly #slots: Slot[] = [];
@@ -139,7 +141,7 @@ interface WebSocketExtras {
   readonly client: Deno.HttpClient;
 }
 
-/** The DOM's types do not know Deno's second argument. */
+/** The DOM types lack Deno's options argument. */
 const DenoWebSocket = WebSocket as unknown as new (url: string, options: WebSocketExtras) => WebSocket;
 
 function openSocket(
@@ -172,7 +174,7 @@ function openSocket(
   });
 }
 
-/** The links to whoever serves a URL, remembered by origin: parsing one costs more than the rest of the question. */
+/** Returns a lookup of the fault-injection link for a URL. Results are cached by origin, since parsing URLs is slow. */
 function linksByUrl(faults: LinkFaults | null): (url: string) => Link | null {
   if (faults === null) return () => null;
   const known = new Map<string, Link | null>();
@@ -189,8 +191,8 @@ function linksByUrl(faults: LinkFaults | null): (url: string) => Link | null {
 }
 
 /**
- * As many connections as the requests at hand need; `tls.ca` is trusted beside the system's own roots.
- * @param faults of the links that requests and answers travel over
+ * Creates a client that opens connections on demand. `tls.ca` is trusted in addition to the system roots.
+ * @param faults the network faults to inject into requests and responses
  */
 export function createHttpClient(options: HttpClientOptions, faults: LinkFaults | null = null): HttpClient {
   const linkTo = linksByUrl(faults);
@@ -198,12 +200,12 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
   const pool = new Pool(() => createClient(options, http2));
   // A WebSocket handshake is HTTP/1.1, and ALPN must not choose otherwise.
   const plain = new Pool(() => createClient(options, false));
-  /** Loaded when first used: most processes that dial anything else have no use for `node:tls`. */
-  let own: Promise<Pick<HttpClient, "fetch" | "close">> | undefined;
+  /** Loaded lazily, because most processes do not need `node:tls`. */
+  let customClient: Promise<Pick<HttpClient, "fetch" | "close">> | undefined;
   let closed = false;
-  async function fetchOwn(url: string, init: RequestInit | undefined, link: Link | null): Promise<Response> {
+  async function fetchCustom(url: string, init: RequestInit | undefined, link: Link | null): Promise<Response> {
     const client =
-      await (own ??= options.overrides === undefined
+      await (customClient ??= options.overrides === undefined
         ? import("./http2_fetch.ts").then((it) => it.createHttp2Fetch(options.tls ?? {}))
         : import("../node/http_client.ts").then((it) => it.createHttpClient(options)));
     assertOpen();
@@ -211,7 +213,7 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
     if (link === null) return response;
     if (link.in.condition !== null) await link.in.pass(init?.signal);
     if (!isStreamed(response) || response.body === null) return response;
-    return new Response(watched(response.body, link, () => {}, init?.signal), response);
+    return new Response(trackBody(response.body, link, () => {}, init?.signal), response);
   }
   function assertOpen(): void {
     if (closed) throw new NetworkError("The HTTP client is closed");
@@ -222,7 +224,7 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
       const link = linkTo(url);
       if (link !== null && link.out.condition !== null) await link.out.pass(init?.signal);
       if (options.overrides !== undefined || http2 === "only" && url.startsWith("https:")) {
-        return await fetchOwn(url, init, link);
+        return await fetchCustom(url, init, link);
       }
       const slot = pool.take();
       let released = false;
@@ -231,14 +233,14 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
         released = true;
       }
       try {
-        const response = await fetchUntilSeen(url, { ...init, client: slot.client });
+        const response = await fetchWithRetry(url, { ...init, client: slot.client });
         if (link !== null && link.in.condition !== null) await link.in.pass(init?.signal);
         if (!http2 || !isStreamed(response) || response.body === null) {
           release();
           return response;
         }
         const { status, statusText, headers } = response;
-        return new Response(watched(response.body, link, release, init?.signal), { status, statusText, headers });
+        return new Response(trackBody(response.body, link, release, init?.signal), { status, statusText, headers });
       } catch (error) {
         release();
         if (init?.signal?.aborted) throw init.signal.reason;
@@ -250,7 +252,7 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
       const link = linkTo(url);
       if (link !== null) await roundTrip(link);
       const slot = plain.take();
-      slot.active--; // one HTTP/1.1 connection each: nothing to count
+      slot.active--; // Each WebSocket has its own connection, so it uses no HTTP/2 stream.
       return await openSocket(url, socketOptions, slot.client);
     },
     async upgrade(url, upgradeOptions) {
@@ -264,7 +266,7 @@ export function createHttpClient(options: HttpClientOptions, faults: LinkFaults 
       closed = true;
       pool.close();
       plain.close();
-      void own?.then((client) => client.close());
+      void customClient?.then((client) => client.close());
     },
   };
 }

@@ -14,7 +14,7 @@ function upgradeWebSocket(request: Request, protocol: string): ReturnType<Reques
   return { response, channel: webSocketChannel(socket, protocol) };
 }
 
-/** Counts handlers that have not answered, so that closing can wait for them but not for the bodies they stream. */
+/** Counts running handlers, so that shutdown can wait for them but not for their streamed bodies. */
 class InFlight {
   #count = 0;
   #idle: (() => void) | null = null;
@@ -41,10 +41,12 @@ class InFlight {
   }
 }
 
-/** The caller by where the connection comes from; undefined refuses. Without `times`, nobody minds how long it takes. */
-type WhoIs = (remote: Deno.NetAddr) => (Pick<Behind, "caller"> & Partial<Behind>) | undefined;
+/**
+ * Identifies the caller by source address, or returns undefined to reject it. Without `times` there are no timeouts.
+ */
+type CallerLookup = (remote: Deno.NetAddr) => (Pick<Behind, "caller"> & Partial<Behind>) | undefined;
 
-interface Started {
+interface RunningServer {
   readonly server: Deno.HttpServer<Deno.NetAddr>;
   readonly abort: () => void;
   readonly handle: (request: Request, caller: Caller) => Promise<Response>;
@@ -53,10 +55,10 @@ interface Started {
 function startServer(
   options: HttpServeOptions,
   at: { hostname: string; port: number },
-  who: WhoIs,
+  lookupCaller: CallerLookup,
   inFlight: InFlight,
   log: Log,
-): Started {
+): RunningServer {
   const controller = new AbortController();
   async function handle(request: Request, caller: Caller, times?: Behind["times"]): Promise<Response> {
     inFlight.enter();
@@ -75,13 +77,13 @@ function startServer(
   }
   try {
     const server = Deno.serve({ ...at, signal: controller.signal, onListen: () => {} }, (request, info) => {
-      const behind = who(info.remoteAddr);
+      const behind = lookupCaller(info.remoteAddr);
       if (behind !== undefined) {
         const { caller, times } = behind;
         if (times !== undefined) timed(times, info.completed);
         return handle(request, caller, times);
       }
-      return new Response("Forbidden", { status: 403 }); // somebody on this machine dialled the back port
+      return new Response("Forbidden", { status: 403 }); // A local process connected to the backend port directly.
     });
     return { server, abort: () => controller.abort(), handle };
   } catch (error) {
@@ -89,14 +91,16 @@ function startServer(
   }
 }
 
-/** @param completed settles when the answer's last byte has been handed over, or cannot be */
+/** Tracks a request for timeouts. `completed` settles when the response has been written or has failed. */
 function timed(times: Behind["times"], completed: Promise<void>): void {
   const ended = (): void => times.ended();
   times.begun();
   completed.then(ended, ended);
 }
 
-/** `server.shutdown()` waits for open watches for ever and cannot be followed by an abort: the abort alone is used. */
+/**
+ * Stops the server by aborting it. `server.shutdown()` would wait forever for open watches, and prevents a later abort.
+ */
 async function stopServer(started: ReturnType<typeof startServer>): Promise<void> {
   started.abort();
   await started.server.finished;
@@ -104,8 +108,10 @@ async function stopServer(started: ReturnType<typeof startServer>): Promise<void
 
 async function servePlain(options: HttpServeOptions, host: string, port: number, log: Log): Promise<HttpListener> {
   const inFlight = new InFlight();
-  const who: WhoIs = (remote) => ({ caller: { peer: null, proxyPeer: null, remoteAddress: remote.hostname } });
-  const started = startServer(options, { hostname: host, port }, who, inFlight, log);
+  const lookupCaller: CallerLookup = (remote) => ({
+    caller: { peer: null, proxyPeer: null, remoteAddress: remote.hostname },
+  });
+  const started = startServer(options, { hostname: host, port }, lookupCaller, inFlight, log);
   let closing: Promise<void> | null = null;
   const bound = started.server.addr.port;
   return {
@@ -127,8 +133,8 @@ async function serveTls(
   const { serveRequests } = await import("./http2_requests.ts");
   const inFlight = new InFlight();
   let front: Front | null = null;
-  const who: WhoIs = (remote) => front?.behind(remote.hostname, remote.port);
-  const started = startServer(options, { hostname: "127.0.0.1", port: 0 }, who, inFlight, log);
+  const lookupCaller: CallerLookup = (remote) => front?.behind(remote.hostname, remote.port);
+  const started = startServer(options, { hostname: "127.0.0.1", port: 0 }, lookupCaller, inFlight, log);
   try {
     const { clientCertificates, proxyCa } = tls;
     front = await openFront({
@@ -170,7 +176,7 @@ export interface HttpServerDeps extends Time {
   readonly log: Log;
 }
 
-/** Behind TLS `request.url` says `http:` and the Host header's name. */
+/** Starts an HTTP server. Even with TLS, `request.url` has the scheme `http:` and the host of the Host header. */
 export function serveHttp(options: HttpServeOptions, deps: HttpServerDeps): Promise<HttpListener> {
   const at = parseAddress(options.address);
   if (at.kind === "unix") throw new NetworkError(`HTTP is served on TCP, not on ${options.address}`);

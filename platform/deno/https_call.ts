@@ -1,13 +1,13 @@
 import type { TLSSocket } from "node:tls";
 import type { HttpsCall } from "../mod.ts";
 
-/** Statuses whose Response may have no body. */
+/** Statuses for which a Response must not have a body. */
 const bodiless: ReadonlySet<number> = new Set([101, 204, 205, 304]);
 
 /**
- * One request over TLS with the roots, the client certificate and the place of the caller's choosing: the server's
- * certificate is verified against the URL's host while the connection goes to `via`. Deno's own fetch can do neither.
- * A URL that begins with `http:` is asked without TLS. Never follows a redirect; the body streams, and cancelling it ends the connection.
+ * Sends one HTTPS request with the caller's CA and client certificate. It connects to `via` but verifies the server
+ * against the URL's host, which Deno's fetch cannot do. `http:` URLs are sent without TLS. Redirects are never
+ * followed. The body is streamed, and cancelling it closes the connection.
  */
 export async function callHttps(call: HttpsCall): Promise<Response> {
   const { request } = call.url.startsWith("http:") ? await import("node:http") : await import("node:https");
@@ -50,18 +50,17 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
         answer.resume();
         return resolve(new Response(null, { status, headers }));
       }
-      // The web's streams and node's are the same bytes; only the declared types differ.
+      // Node's web stream differs from Deno's only in its declared type.
       const stream = Readable.toWeb(answer) as unknown as ReadableStream<Uint8Array<ArrayBuffer>>;
       resolve(new Response(stream, { status, headers }));
     });
     sent.on("error", reject);
-    // Deno 2.9.6 writes several pieces at once in UTF-8, whatever their encoding: head and body must go one by one, or
-    // each byte of a value beyond ASCII would become two.
+    // Deno 2.9.6 encodes vectored writes as UTF-8, which corrupts non-ASCII header bytes, so disable them.
     if (call.headers.some(([, value]) => /[^\0-\x7f]/.test(value))) {
       sent.once("socket", (socket) => void Reflect.set(socket, "_writev", null));
     }
     if (pinned.length === 0) return void sent.end(body ?? undefined);
-    // Nothing is sent, not even the head, before the server is known.
+    // Send nothing, not even headers, until the server is verified.
     sent.once("socket", (socket: TLSSocket) =>
       socket.once("secureConnect", () => {
         if (isTrusted(socket, pinned)) sent.end(body ?? undefined);
@@ -76,7 +75,7 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
 function lines(headers: HttpsCall["headers"]): Record<string, string | string[]> {
   const found: Record<string, string[]> = {};
   for (const [name, value] of headers) (found[name] ??= []).push(value);
-  // The one header that Node does not take as a list.
+  // Node does not accept a list for the Host header.
   const { host, ...others } = found;
   return host === undefined ? others : { ...others, host: host[0] ?? "" };
 }

@@ -1,7 +1,7 @@
 import type { HttpsCall, HttpsPost } from "../mod.ts";
 import { callHttps } from "./https_call.ts";
 
-/** POST of JSON over TLS, as {@linkcode callHttps} calls. */
+/** Sends a JSON POST request with {@linkcode callHttps}. */
 export async function postHttps({ body, traceparent, ...post }: HttpsPost): Promise<Response> {
   const headers: HttpsCall["headers"] = [
     ["accept", "application/json"],

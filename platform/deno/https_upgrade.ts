@@ -9,8 +9,8 @@ import { askForUpgrade } from "./upgrade_client.ts";
 import { socketBytes } from "./upgraded.ts";
 
 /**
- * As {@linkcode callHttps}, for a request that asks for another protocol: node:tls, because Deno's own TLS can neither
- * trust one root alone nor dial elsewhere than to the name that it verifies.
+ * Like {@linkcode callHttps}, for a protocol upgrade. It uses node:tls, because Deno's TLS can neither trust only one
+ * root nor connect to a host other than the one it verifies.
  */
 export async function upgradeHttps(call: HttpsUpgrade): Promise<UpgradeAnswer> {
   const { signal } = call;
@@ -35,7 +35,7 @@ export async function upgradeHttps(call: HttpsUpgrade): Promise<UpgradeAnswer> {
   }
 }
 
-/** Connects to the URL's host, or to `via`, and verifies the server as the call asks. */
+/** Connects to the URL's host, or to `via`, and verifies the server with the call's TLS options. */
 export async function openTls(
   url: URL,
   call: Omit<HttpsUpgrade, "url" | "method" | "headers">,

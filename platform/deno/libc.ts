@@ -1,4 +1,4 @@
-/** The calls of the C library for files that Deno has no words for: names of any bytes, devices, extended attributes. */
+/** libc bindings for file operations that Deno lacks: non-UTF-8 names, device nodes and extended attributes. */
 const symbols = {
   openat: { parameters: ["i32", "buffer", "i32", "u32"], result: "i32" },
   syncfs: { parameters: ["i32"], result: "i32" },
@@ -18,7 +18,7 @@ const symbols = {
   lsetxattr: { parameters: ["buffer", "buffer", "buffer", "usize", "i32"], result: "i32" },
   lgetxattr: { parameters: ["buffer", "buffer", "buffer", "usize"], result: "isize" },
   llistxattr: { parameters: ["buffer", "buffer", "usize"], result: "isize" },
-  /** For mknodat and getdents64, which old C libraries hide. */
+  /** Used for mknodat and getdents64, which old libc versions do not export. */
   syscall: { parameters: ["i64", "i32", "buffer", "u32", "u32"], result: "i64" },
   __errno_location: { parameters: [], result: "pointer" },
 } as const;
@@ -28,7 +28,7 @@ export type Libc = Deno.DynamicLibrary<typeof symbols>["symbols"];
 // deno-lint-ignore sauropod/no-module-state -- a process has one copy of a shared library
 let loaded: { readonly library: Deno.DynamicLibrary<typeof symbols>; users: number } | null = null;
 
-/** Close it when done, once. Loading takes some 10 ms, so all who have it open share one copy. */
+/** Opens libc. Call `close` exactly once. The handle is reference-counted, because loading takes about 10 ms. */
 export function openLibc(): { readonly symbols: Libc; close(): void } {
   const shared = loaded ??= { library: Deno.dlopen("libc.so.6", symbols), users: 0 };
   shared.users++;

@@ -1,8 +1,8 @@
 import { getHeapSpaceStatistics } from "node:v8";
 
-/** The memory that this process really needs. */
+/** The memory that is still in use after a garbage collection. */
 export interface LiveMemory {
-  /** The heap without compiled code, which the engine goes on optimizing for an hour. */
+  /** The heap size, excluding compiled code, which keeps changing for an hour as V8 optimizes. */
   readonly heapBytes: number;
   /** Bytes allocated with malloc. Resident memory would also count what malloc keeps for reuse. */
   readonly nativeBytes: number;

@@ -1,14 +1,14 @@
 import { must } from "../../base/assert.ts";
 
-/** Values by metric and, within it, by its labels as they are written; "" for none. */
+/** Sample values by metric name and then by label string, which is "" if there are no labels. */
 export type Samples = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
 const sample = /^([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{((?:[a-zA-Z_]\w*="(?:[^"\\\n]|\\[\\"n])*",?)*)\})? (\S+)$/;
 
 /**
- * Parses text exposition format 0.0.4, for tests, and throws a TypeError for what no scraper should be handed: a line
- * that is none, a metric told twice or without a type, a sample told twice or away from its metric, a histogram whose
- * buckets fall or do not end with its count, a counter below zero.
+ * Parses the Prometheus text format 0.0.4 for tests. Throws a TypeError for a malformed line, a duplicate or untyped
+ * metric, a duplicate or misplaced sample, a negative counter, or histogram buckets that decrease or do not end at the
+ * count.
  */
 export function parseMetrics(text: string): Samples {
   const samples = new Map<string, Map<string, number>>();
@@ -72,7 +72,7 @@ function checkHistogram(name: string, samples: Samples): void {
   }
 }
 
-/** As {@linkcode parseMetrics}, and asks Prometheus's own promtool, where there is one, what it finds wrong. */
+/** Like {@linkcode parseMetrics}, but also runs `promtool check metrics` if it is installed. */
 export async function checkMetrics(text: string): Promise<Samples> {
   const samples = parseMetrics(text);
   const complaints = await promtool(text);

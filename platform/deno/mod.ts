@@ -26,13 +26,13 @@ export { byteConnection } from "./streams.ts";
 export { collectAtRest, forgetStart } from "./process_memory.ts";
 
 export interface DenoPlatformOptions {
-  /** For many small files: see {@linkcode directDisk}. */
+  /** Runs cheap file operations synchronously. See {@linkcode directDisk}. */
   readonly isDiskDirect?: boolean;
-  /** Named on every log line. */
+  /** The component name to include in every log line. */
   readonly component: string;
   /** Default "info". */
   readonly logLevel?: LogLevel;
-  /** Takes one line without its end. Default: standard error. */
+  /** Receives each log line, without a newline. Default: standard error. */
   readonly logSink?: (line: string) => void;
 }
 
@@ -43,18 +43,18 @@ function writeStderr(line: string): void {
     const bytes = encoder.encode(line + "\n");
     for (let at = 0; at < bytes.length;) at += Deno.stderr.writeSync(bytes.subarray(at));
   } catch {
-    // Nobody reads us any more; there is no place left to say so.
+    // Standard error is closed, so the failure cannot be reported.
   }
 }
 
-/** The real world, and what can be made wrong with it while it runs. */
+/** The real platform, with handles to inject network and disk faults at run time. */
 export interface DisturbablePlatform {
   readonly platform: Platform;
   readonly links: LinkFaults;
   readonly disk: DiskFaults;
 }
 
-/** @param options.nameOf who listens at an address: a component, or null for everyone else, who is never disturbed */
+/** @param options.nameOf maps an address to its component, or to null if faults never apply to it */
 export function createDisturbablePlatform(
   options: DenoPlatformOptions & { readonly nameOf: (address: string) => string | null },
 ): DisturbablePlatform {
@@ -74,7 +74,7 @@ export function createDisturbablePlatform(
   return { platform: { ...real, disk: faultyDisk(real.disk, disk), network }, links, disk };
 }
 
-/** The real world. Each part is usable on its own; nothing is opened before it is asked for. */
+/** Creates the real platform. Its parts are independent, and open no resources until they are used. */
 export function createDenoPlatform(options: DenoPlatformOptions): Platform {
   const clock = createClock();
   const log = createLog({
@@ -105,13 +105,13 @@ export function createDenoPlatform(options: DenoPlatformOptions): Platform {
   };
 }
 
-/** Begins a SHA-256 over bytes that come in pieces; synchronous from then on. */
+/** Creates an incremental SHA-256 hash. Only its creation is asynchronous. */
 export async function sha256(): Promise<{ update(bytes: Uint8Array): void; digest(): Uint8Array }> {
   const hash = (await import("node:crypto")).createHash("sha256");
   return { update: (bytes) => void hash.update(bytes), digest: () => new Uint8Array(hash.digest()) };
 }
 
-/** HTTP/2 as gRPC needs it, loaded when first used: most components speak none. */
+/** HTTP/2 for gRPC. It is loaded lazily because most components do not use it. */
 export const http2 = {
   serve: async (options: Http2ServeOptions): Promise<Listener> =>
     await (await import("./http2_transport.ts")).serveHttp2(options),
@@ -121,7 +121,7 @@ export const http2 = {
 };
 
 export { callHttps } from "./https_call.ts";
-/** Loaded when first used: few extension apiservers are asked for another protocol. */
+/** Sends a protocol upgrade request. It is loaded lazily because few extension apiservers receive upgrades. */
 export const upgradeHttps: UpgradeHttps = async (call) => await (await import("./https_upgrade.ts")).upgradeHttps(call);
 export { postHttps } from "./https_post.ts";
 export { collectProcess } from "./process_metrics.ts";
@@ -137,42 +137,42 @@ export const certificates: Certificates = {
   makeAuthority: async (name, validity) => await (await import("./certificates.ts")).makeAuthority(name, validity),
 };
 
-/** A server's certificate that is its own authority, and can be nobody else's. */
+/** Creates a self-signed server certificate that cannot sign other certificates. */
 export async function selfSigned(host: string, days: number): Promise<KeyPair> {
   return await (await import("./certificates.ts")).selfSigned(host, days);
 }
 
-/** Tar, gzip and what a disk keeps of files, loaded where images are. */
+/** Lazily loads hashing, compression and file tree access for container images. */
 export async function loadArchives(): Promise<Archives> {
   return (await import("./archives.ts")).archives;
 }
 
-/** SQLite, loaded where logs are kept. */
+/** Lazily loads SQLite, for the log store. */
 export async function loadDatabase(): Promise<OpenDatabase> {
   return (await import("./database.ts")).openDatabase;
 }
 
-/** Encryption at rest, loaded where it is configured. */
+/** Lazily loads the ciphers for encryption at rest. */
 export async function loadCiphers(): Promise<Ciphers> {
   return (await import("./ciphers.ts")).ciphers;
 }
 
-/** Linux's packet filter, loaded where pods have a network of their own. */
+/** Lazily loads the netfilter bindings and opens a socket, for pod networking. */
 export async function openNetfilter(): Promise<NetfilterSocket> {
   return (await import("./netfilter.ts")).openNetfilter();
 }
 
-/** TLS for a server of many names, loaded where there is one. */
+/** Lazily loads the TLS server that selects certificates by SNI. */
 export async function loadTlsStreams(): Promise<TlsStreams> {
   return (await import("./tls_streams.ts")).tlsStreams;
 }
 
-/** Only who runs users' code pays for `node:vm`. */
+/** Lazily loads the runner for user code, which needs `node:vm`. */
 export async function loadUserModules(): Promise<UserModules> {
   return (await import("./user_modules.ts")).createUserModules();
 }
 
-/** Measures memory after a garbage collection, loaded where a soak test asks for it. */
+/** Lazily loads the meter that soak tests use to measure memory after a garbage collection. */
 export async function loadLiveMemoryMeter(): Promise<() => LiveMemory> {
   return (await import("./live_memory.ts")).liveMemoryMeter();
 }

@@ -21,10 +21,10 @@ const socket = {
   sendBytes: 7,
   forceSendBytes: 32,
 } as const;
-/** A bound, not memory that is set aside. */
+/** The send buffer limit. The kernel does not preallocate it. */
 const wantedSendBytes = 64 << 20;
-/** The kernel answers in parts of at most 32 KiB. */
-const answerBytes = 64 << 10;
+/** The kernel sends responses in parts of at most 32 KiB. */
+const responseBytes = 64 << 10;
 
 /** Opens a netlink socket through the C library, because Deno has none. @throws {NetworkError} */
 export function openNetfilter(): NetfilterSocket {
@@ -43,9 +43,9 @@ export function openNetfilter(): NetfilterSocket {
   if (!set(socket.level, socket.forceSendBytes, wantedSendBytes)) set(socket.level, socket.sendBytes, wantedSendBytes);
   const granted = new Int32Array(1);
   c.getsockopt(fd, socket.level, socket.sendBytes, granted, Uint32Array.of(4));
-  const answer = new Uint8Array(answerBytes);
+  const response = new Uint8Array(responseBytes);
   return {
-    maxBytes: (granted[0] ?? 0) - 32, // what netlink keeps for itself
+    maxBytes: (granted[0] ?? 0) - 32, // Netlink reserves 32 bytes of the buffer.
     claim: (number) => c.bind(fd, Uint32Array.of(netlink.family, number, 0), 12) === 0, // struct sockaddr_nl
     exchange(messages) {
       if (c.send(fd, messages, BigInt(messages.length), 0) < 0) {
@@ -53,9 +53,9 @@ export function openNetfilter(): NetfilterSocket {
       }
       const parts: Uint8Array[] = [];
       for (;;) {
-        const count = Number(c.recv(fd, answer, BigInt(answerBytes), 0));
+        const count = Number(c.recv(fd, response, BigInt(responseBytes), 0));
         if (count <= 0) return concatBytes(parts);
-        parts.push(answer.slice(0, count));
+        parts.push(response.slice(0, count));
       }
     },
     close() {

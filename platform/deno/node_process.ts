@@ -1,6 +1,6 @@
 import type process from "node:process";
 
-/** `node:process` by its global: importing it would slow every process's start. */
+/** Returns the `process` global. Importing `node:process` would slow down startup. */
 export function nodeProcess(): typeof process {
   return Reflect.get(globalThis, "process");
 }

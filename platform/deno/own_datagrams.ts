@@ -9,12 +9,12 @@ type Listen = (at: Deno.NetAddr) => {
   close(): void;
 };
 
-/** A socket that always has more would keep timers and other sockets waiting. */
+/** Yield after this many datagrams, so that a busy socket cannot starve timers and other sockets. */
 const datagramsPerTurn = 64;
 
-/** UDP by Deno's own sockets, at half the cost of node:dgram's. Null: the process runs without --unstable-net. */
+/** Uses Deno's UDP sockets, which cost half as much as node:dgram's. Returns null without --unstable-net. */
 export function ownDatagrams(): Datagrams | null {
-  const listen: Listen | undefined = Reflect.get(Deno, "listenDatagram") as Listen | undefined; // see above
+  const listen: Listen | undefined = Reflect.get(Deno, "listenDatagram") as Listen | undefined;
   if (listen === undefined) return null;
   return {
     async bind(address, receive) {
@@ -42,13 +42,13 @@ function socketOf(socket: ReturnType<Listen>, receive: Parameters<Datagrams["bin
   async function receiveAll(): Promise<void> {
     const buffer = new Uint8Array(maxDatagramBytes);
     for (let count = 1; isOpen; count++) {
-      // An ICMP answer to an earlier datagram comes as an error of the socket, which goes on.
+      // ICMP errors for earlier datagrams surface as socket errors. The socket remains usable.
       const got = await socket.receive(buffer).catch(() => null);
       if (got !== null && isOpen) receive(got[0].slice(), { host: got[1].hostname, port: got[1].port });
       if (count % datagramsPerTurn === 0) await nextTurn();
     }
   }
-  // Not before the caller has the socket.
+  // Start receiving only after the caller has the socket.
   const receiving = nextTurn().then(receiveAll);
   return {
     address: { host: socket.addr.hostname, port: socket.addr.port },

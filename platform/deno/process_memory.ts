@@ -1,16 +1,16 @@
 import type { Timers } from "../mod.ts";
 import { nodeProcess } from "./node_process.ts";
 
-/** Until then what a start sets off has mostly been done. */
+/** The time by which most startup work has finished. */
 const settledMs = 2_500;
 const windowMs = 1_000;
 
 export interface ForgetStartOptions {
-  /** How long the process will go on helping others to start. */
+  /** An additional delay, for a process that stays busy while other components start. */
   readonly othersStartMs?: number;
   /**
-   * The share of a core from which it counts as busy. The default is low: on a saturated machine a process with much to do
-   * gets a tenth of a core, and an apiserver that serves 30 requests a second needs no more.
+   * The fraction of a core above which the process counts as busy. The default is low because a busy process on a
+   * saturated machine gets only a tenth of a core, as does an apiserver that serves 30 requests a second.
    */
   readonly busyShare?: number;
   readonly cpuMs?: () => number;
@@ -22,10 +22,9 @@ function ownCpuMs(): number {
 }
 
 /**
- * Gives back what only the start needed: code that ran once, and the memory in which it was parsed. V8 would keep it for good,
- * for a process that waits makes nothing new that would bring a collection about. Takes 10 to 80 ms, once; does nothing
- * in an engine that was started without `--expose-gc`. A busy process waits until it is idle: the collection would hold up
- * its requests for 200 ms, and discard the code that it is running.
+ * Runs one full GC (10 to 80 ms) to free startup code and parser memory, which an idle process would otherwise keep. It
+ * does nothing without `--expose-gc`. A busy process waits until it is idle, because the GC would stall its requests
+ * for 200 ms and discard hot code.
  */
 export function forgetStart(timers: Timers, options: ForgetStartOptions = {}): void {
   const { othersStartMs = 0, busyShare = 0.025, cpuMs = ownCpuMs } = options;
@@ -40,15 +39,15 @@ export function forgetStart(timers: Timers, options: ForgetStartOptions = {}): v
   });
 }
 
-const restPeriodMs = 120_000;
-/** A process that uses more of a core than this makes enough garbage to bring collections about. */
-const restShare = 0.1;
-/** Collecting a larger heap would take more than some 30 ms, which a store member's followers might not wait for. */
-const restHeapBytesMax = 64 * 1024 * 1024;
+const idleGcPeriodMs = 120_000;
+/** Above this fraction of a core, a process allocates enough to trigger GC by itself. */
+const idleCpuFraction = 0.1;
+/** Collecting a larger heap takes over 30 ms, which could make a store leader's followers time out. */
+const idleHeapBytesMax = 64 * 1024 * 1024;
 
 /**
- * Collects the garbage of a process at rest every two minutes, for as long as it lives. Left to itself, V8 lets such a process
- * fill its generations for an hour, and its memory looks like a leak of 30 MB an hour. It needs `--expose-gc`.
+ * Runs a GC every two minutes while the process is idle. Otherwise V8 lets garbage accumulate for an hour, which looks
+ * like a leak of 30 MB an hour. It needs `--expose-gc`.
  */
 export function collectAtRest(
   timers: Timers,
@@ -57,8 +56,8 @@ export function collectAtRest(
   const collect: unknown = Reflect.get(globalThis, "gc");
   if (typeof collect !== "function") return;
   const before = usage.cpuMs();
-  timers.schedule(restPeriodMs, () => {
-    if (usage.cpuMs() - before < restShare * restPeriodMs && usage.heapBytes() < restHeapBytesMax) collect();
+  timers.schedule(idleGcPeriodMs, () => {
+    if (usage.cpuMs() - before < idleCpuFraction * idleGcPeriodMs && usage.heapBytes() < idleHeapBytesMax) collect();
     collectAtRest(timers, usage);
   });
 }

@@ -1,10 +1,10 @@
 import { procStatField } from "../../base/proc_stat.ts";
 import type { Metrics } from "../mod.ts";
 
-/** Linux counts times for user space in hundredths of a second, whatever its own tick (USER_HZ). */
+/** USER_HZ: /proc reports times in hundredths of a second, regardless of the kernel's tick rate. */
 const ticksPerSecond = 100;
 
-/** Shows this process as every Prometheus client does: `process_*`, read when somebody asks. */
+/** Registers the standard Prometheus `process_*` metrics, which are read on each scrape. */
 export function collectProcess(metrics: Metrics): void {
   const cpu = metrics.counterView("process_cpu_seconds_total", "User and system CPU time, in seconds.");
   const resident = metrics.gauge("process_resident_memory_bytes", "Resident memory, in bytes.");
@@ -12,7 +12,7 @@ export function collectProcess(metrics: Metrics): void {
   const start = metrics.gauge("process_start_time_seconds", "When the process was started, seconds since the epoch.");
   const openFds = metrics.gauge("process_open_fds", "Open file descriptors.");
   const maxFds = metrics.gauge("process_max_fds", "File descriptors that may be open.");
-  // Neither moves while the process lives.
+  // The start time and descriptor limit are constant, so they are set once.
   start.set(startedAtSeconds());
   const limit = descriptorLimit();
   if (limit !== null) maxFds.set(limit);
@@ -41,7 +41,7 @@ function readStat(): { cpuSeconds: number; virtualBytes: number; startedTicks: n
 function startedAtSeconds(): number {
   const bootedAt = Number(/^btime (\d+)$/m.exec(readProc("stat") ?? "")?.[1] ?? NaN);
   const stat = readStat();
-  // Elsewhere the runtime's own start has to do, some milliseconds after the process's.
+  // Without /proc, use the runtime's start time, which is a few milliseconds later.
   if (stat === null || Number.isNaN(bootedAt)) return performance.timeOrigin / 1000;
   return bootedAt + stat.startedTicks / ticksPerSecond;
 }

@@ -18,11 +18,11 @@ function start(program: string, options: Deno.CommandOptions): Deno.ChildProcess
   }
 }
 
-/** Child processes, each the leader of a process group unless told otherwise, so that `kill` reaches what they started. */
+/** Spawns child processes. By default each leads a process group, so that `kill` also reaches its descendants. */
 export function createProcesses(): Processes {
   return {
     spawn(program, options) {
-      // A group makes Deno start the child by fork, which copies the page tables of all that the parent has in memory.
+      // With a process group Deno uses fork, which copies all of the parent's page tables.
       const ownGroup = options.ownGroup ?? true;
       const child = start(program, {
         args: [...options.args],

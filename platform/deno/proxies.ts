@@ -1,18 +1,18 @@
-/** Every address: what is said inside a cluster is said to addresses, and never through a proxy. */
-const everywhere = "0.0.0.0/0,::/0";
-/** This machine, however it is called. Go's clients never ask a proxy for it either, whatever NO_PROXY says. */
-const thisMachine = "localhost,127.0.0.0/8,::1";
-const exceptions = ["NO_PROXY", "no_proxy"] as const;
+/** Matches every IP address. Traffic within a cluster uses IP addresses and must bypass proxies. */
+const allAddresses = "0.0.0.0/0,::/0";
+/** Loopback hosts. As in Go, they bypass proxies regardless of NO_PROXY. */
+const loopbackHosts = "localhost,127.0.0.0/8,::1";
+const noProxyVariables = ["NO_PROXY", "no_proxy"] as const;
 
 /**
- * Runs `make`, which creates a Deno.HttpClient, so that the client asks no proxy for this machine, nor, with `direct`, for
- * any address. Deno takes proxies from the environment as it is when a client is made, and has no option for it.
+ * Calls `make` with NO_PROXY extended to loopback hosts or, with `direct`, to all IP addresses. Deno reads proxy
+ * settings from the environment when a Deno.HttpClient is created, and has no option to override them.
  */
 export function besideProxies<T>(direct: boolean, make: () => T): T {
-  const before = exceptions.map((name) => [name, Deno.env.get(name)] as const);
+  const before = noProxyVariables.map((name) => [name, Deno.env.get(name)] as const);
   const named = before.flatMap(([, value]) => value === undefined || value === "" ? [] : [value]);
-  const all = [...named, thisMachine, ...(direct ? [everywhere] : [])].join(",");
-  for (const name of exceptions) Deno.env.set(name, all);
+  const all = [...named, loopbackHosts, ...(direct ? [allAddresses] : [])].join(",");
+  for (const name of noProxyVariables) Deno.env.set(name, all);
   try {
     return make();
   } finally {

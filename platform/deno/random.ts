@@ -1,9 +1,9 @@
 import type { Random } from "../mod.ts";
 
-/** getRandomValues refuses more than this at once. */
+/** The most bytes that getRandomValues fills in one call. */
 const maxFillBytes = 65_536;
 
-/** Cryptographic randomness; words are drawn 256 at a time since one call costs more than one word. */
+/** Returns a cryptographic random source. It buffers 256 words to amortize the cost of getRandomValues. */
 export function createRandom(): Random {
   const words = new Uint32Array(256);
   let used = words.length;
@@ -13,7 +13,7 @@ export function createRandom(): Random {
       used = 0;
     }
     const word = words[used] as number;
-    words[used++] = 0; // a word handed out is not kept in memory
+    words[used++] = 0; // Erase used randomness from memory.
     return word;
   }
   /** 53 random bits. */

@@ -3,26 +3,26 @@ import { maxUpgradeHeadBytes } from "../limits.ts";
 import { asksForUpgrade, headLength, type HttpHead, parseHead } from "./http_head.ts";
 
 export interface Split {
-  /** For the HTTP server. */
+  /** The bytes to forward to the HTTP server. */
   readonly forward: Uint8Array;
-  /** The request behind those bytes, with all that came after its head. */
+  /** The upgrade request that follows `forward`, if any, including all bytes received after its head. */
   readonly upgrade: { readonly bytes: Uint8Array; readonly upgrade: HttpHead } | null;
 }
 
 type State = "head" | "chunkSize" | "lastLine" | "unknown";
 
-/** The headers that say where a request ends, and line ends that two parsers may read differently. */
+/** Matches the headers that affect request framing, and bare LFs, which parsers treat inconsistently. */
 const framing = /\r\n(content-length|transfer-encoding|upgrade):[ \t]*([^\r\n]*)|(?<!\r)\n/gi;
 
 /**
- * Follows the boundaries of the requests on an HTTP/1.1 connection, to find the one that asks for an upgrade. A body must
- * never be taken for a request: from the first framing that is not plain on, everything is forwarded unread.
+ * Tracks request boundaries on an HTTP/1.1 connection to find an upgrade request. To never mistake a body for a
+ * request, it stops parsing at the first unusual framing and forwards everything from there on.
  */
 export class RequestSplitter {
-  /** Heads forwarded so far. */
+  /** The number of requests forwarded so far. */
   requests = 0;
   #state: State = "head";
-  /** Body bytes that come before what `state` expects. */
+  /** The number of body bytes to skip before parsing resumes. */
   #skip = 0;
   /** An incomplete head or line. */
   #held: Uint8Array = emptyBytes;
@@ -65,7 +65,7 @@ export class RequestSplitter {
     }
     const head = isPlain && upgrades ? parseHead(bytes) : null;
     if (head !== null && asksForUpgrade(head)) return head;
-    // The server may switch protocols for an upgrade that is not ours to take.
+    // Stop parsing: the framing is unusual, or the backend may itself switch protocols.
     if (!isPlain || upgrades) this.#state = "unknown";
     this.requests++;
     return null;

@@ -8,52 +8,52 @@ export interface Time {
 }
 
 /**
- * How long an HTTP/1.1 client takes: for a request's head, from its first byte (the first head: from the connection's
- * beginning), and between two requests. While a request is with its handler its time is the handler's matter: a watch
- * lasts for hours. The figures are kube-apiserver's ReadHeaderTimeout and IdleTimeout.
+ * Enforces an HTTP/1.1 connection's header and idle timeouts, which match kube-apiserver's ReadHeaderTimeout and
+ * IdleTimeout. The header timeout runs from a request's first byte, or from the connect for the first request. No
+ * timeout applies while a handler runs, because a watch can last for hours.
  *
- * One timer a connection, set anew when it fires and not for each request; never for longer than a head may take, so
- * that no deadline lies before it.
+ * Each connection has one timer, which is rearmed when it fires and not per request. Its delay never exceeds the header
+ * timeout, so no deadline is missed.
  */
 export class RequestTimes {
   readonly #time: Time;
-  readonly #onLate: () => void;
+  readonly #onTimeout: () => void;
   #timer: Timer;
   #inHead = true;
   #since: number;
-  #withHandler = 0;
+  #activeHandlers = 0;
   #answered = 0;
   #onAnswered = (): void => {};
 
-  /** @param onLate the client has taken too long; called once at most, never after `release` */
-  constructor(time: Time, onLate: () => void) {
+  /** @param onTimeout called at most once when the client times out, and never after `release` */
+  constructor(time: Time, onTimeout: () => void) {
     this.#time = time;
-    this.#onLate = onLate;
+    this.#onTimeout = onTimeout;
     this.#since = time.clock.monotonic();
     this.#timer = time.timers.schedule(requestHeadMs, () => this.#check());
   }
 
-  /** Bytes have come. */
+  /** Called when bytes arrive from the client. */
   received(): void {
-    if (this.#inHead || this.#withHandler > 0) return;
+    if (this.#inHead || this.#activeHandlers > 0) return;
     this.#inHead = true;
     this.#since = this.#time.clock.monotonic();
   }
 
-  /** Bytes of an answer have gone to the client: it takes its time to read, and is not idle. */
+  /** Called when response bytes are sent, so that a slow reader does not count as idle. */
   sent(): void {
-    if (!this.#inHead && this.#withHandler === 0) this.#since = this.#time.clock.monotonic();
+    if (!this.#inHead && this.#activeHandlers === 0) this.#since = this.#time.clock.monotonic();
   }
 
-  /** A request is with its handler. */
+  /** Called when a handler starts. */
   begun(): void {
-    this.#withHandler++;
+    this.#activeHandlers++;
     this.#inHead = false;
   }
 
-  /** It has been answered to the end. */
+  /** Called when a response is complete. */
   ended(): void {
-    this.#withHandler--;
+    this.#activeHandlers--;
     this.#since = this.#time.clock.monotonic();
     this.#answered++;
     this.#onAnswered();
@@ -65,17 +65,17 @@ export class RequestTimes {
     this.#onAnswered();
   }
 
-  /** The connection has ended, or speaks something else from now on. */
+  /** Stops the timeouts, when the connection closes or is upgraded. */
   release(): void {
     this.#timer.cancel();
   }
 
   #check(): void {
     const now = this.#time.clock.monotonic();
-    const left = this.#withHandler > 0
+    const left = this.#activeHandlers > 0
       ? requestHeadMs
       : this.#since + (this.#inHead ? requestHeadMs : idleConnectionMs) - now;
-    if (left <= 0) return this.#onLate();
+    if (left <= 0) return this.#onTimeout();
     this.#timer = this.#time.timers.schedule(Math.min(left, requestHeadMs), () => this.#check());
   }
 }

@@ -4,9 +4,8 @@ import type { Timer } from "../mod.ts";
 import type { Time } from "./request_times.ts";
 
 /**
- * How long an HTTP/2 client may have a connection without a request on it, and how long it may take for a body that its
- * handler has not seen yet. Looked at every {@linkcode requestHeadMs}, so a deadline may be missed by as much: neither
- * opening nor ending a stream sets a timer.
+ * Enforces an HTTP/2 connection's idle timeout, and the timeout for a request body that is buffered before its handler
+ * runs. To avoid a timer per stream it checks every {@linkcode requestHeadMs}, so timeouts can be that late.
  */
 export class StreamTimes {
   readonly #time: Time;
@@ -14,7 +13,7 @@ export class StreamTimes {
   readonly #gathering = new Map<Http2Stream, number>();
   #timer: Timer;
   #idleSince: number;
-  /** A request came since the last look. */
+  /** Whether a request arrived since the last check. */
   #used = false;
 
   constructor(time: Time, connection: Http2Connection) {
@@ -24,7 +23,7 @@ export class StreamTimes {
     this.#timer = this.#schedule();
   }
 
-  /** A request has come. */
+  /** Called when a request arrives. */
   begun(): void {
     this.#used = true;
   }
@@ -35,19 +34,19 @@ export class StreamTimes {
     return () => void this.#gathering.delete(stream);
   }
 
-  /** The connection has ended. */
+  /** Stops the timeouts when the connection closes. */
   release(): void {
     this.#timer.cancel();
   }
 
   #schedule(): Timer {
-    return this.#time.timers.schedule(requestHeadMs, () => this.#look());
+    return this.#time.timers.schedule(requestHeadMs, () => this.#check());
   }
 
-  #look(): void {
+  #check(): void {
     const now = this.#time.clock.monotonic();
     for (const [stream, since] of [...this.#gathering]) {
-      if (now - since < gatheredBodyMs) break; // the oldest comes first
+      if (now - since < gatheredBodyMs) break; // Entries are ordered oldest first.
       this.#gathering.delete(stream);
       stream.reset(errorCode.cancel);
     }

@@ -6,7 +6,7 @@ function remoteOf(address: Deno.Addr): Address {
   return address.transport === "tcp" ? tcpAddress(address.hostname, address.port) : "unix:";
 }
 
-/** All of `bytes`: one write may take fewer. */
+/** Writes all of `bytes`, repeating partial writes. */
 export async function writeAll(conn: Deno.Conn, bytes: Uint8Array): Promise<void> {
   for (let at = 0; at < bytes.length;) at += await conn.write(at === 0 ? bytes : bytes.subarray(at));
 }
@@ -46,7 +46,7 @@ export function byteConnection(conn: Deno.Conn, onClose?: () => void): ByteConne
   };
 }
 
-/** `reusePort` without `--unstable-net` ends the whole process instead of throwing, so it is asked for only behind it. */
+/** Detects `--unstable-net`. Without that flag, using `reusePort` exits the process instead of throwing. */
 function reusePortAvailable(): boolean {
   return typeof Reflect.get(Deno, "listenDatagram") === "function";
 }
@@ -76,7 +76,7 @@ async function dial(address: Address, signal?: AbortSignal): Promise<Deno.Conn> 
   }
 }
 
-/** Byte streams over Deno's own sockets: node:net costs a third of the throughput and of the connection rate. */
+/** Creates byte streams on Deno's sockets. With node:net, throughput and connection rate are a third lower. */
 export function createStreams(): Streams {
   return {
     async dial(address, options) {
@@ -99,7 +99,7 @@ export function createStreams(): Streams {
           try {
             conn = await listener.accept();
           } catch {
-            // ECONNABORTED and EMFILE pass; without a pause EMFILE would spin.
+            // ECONNABORTED and EMFILE are transient. The pause avoids a busy loop on EMFILE.
             if (!closing) await new Promise((resolve) => setTimeout(resolve, 5));
             continue;
           }

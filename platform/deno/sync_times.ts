@@ -1,13 +1,13 @@
 /** A disk is slow when its syncs take longer than this on average. */
 const slowMeanMs = 2;
-/** The weight of the newest sync in that average. One of 32 ms is enough to call a quick disk slow. */
+/** The weight of the newest sample in the moving average. A single 32 ms sync marks a fast disk as slow. */
 const weight = 1 / 16;
-/** A longer sync counts as this long, so that the average is back after some 60 quick ones. */
+/** Samples are capped at this, so that the average recovers after about 60 fast syncs. */
 const maxCountedMs = 1_000;
 
 /**
- * Whether a file's syncs may block the event loop. A disk that is busy or ill must not stop it again and again. But on a
- * busy processor single syncs take several milliseconds whatever the disk, and there another thread only adds to the work.
+ * Decides from average fsync latency whether syncs may block the event loop. A slow disk must not stall it repeatedly,
+ * but occasional slow syncs also result from a busy CPU, where using another thread only adds work.
  */
 export class SyncTimes {
   #meanMs = 0;

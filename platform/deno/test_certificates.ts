@@ -2,7 +2,7 @@ import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
 import type { TlsIdentity } from "../mod.ts";
 
-/** For tests: a certificate authority that issues leaves for 127.0.0.1 and `names`, good for both ends. */
+/** A test CA that issues client and server certificates for 127.0.0.1 and `names`. */
 export interface TestAuthority {
   readonly ca: string;
   issue(commonName: string, options?: { organizations?: string[]; names?: string[] }): Promise<TlsIdentity>;
@@ -12,7 +12,8 @@ const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const dayMs = 86_400_000;
 
 async function newKeys(): Promise<CryptoKeyPair> {
-  return await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]) as CryptoKeyPair; // ECDSA makes pairs
+  // ECDSA always generates a pair.
+  return await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]) as CryptoKeyPair;
 }
 
 function validity(): { notBefore: Date; notAfter: Date } {

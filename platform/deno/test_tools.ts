@@ -1,6 +1,6 @@
 /** Outside programs that tests need. A missing one skips the test, with the reason in its name, and is an error in CI. */
 
-/** `.ci/install` does not bring these, so CI skips their tests too. */
+/** `.ci/install` does not install these, so their tests are skipped in CI too. */
 const optional: readonly string[] = ["pwsh", "csi-snapshotter"];
 
 /** The path of a program on the PATH. An absolute path is returned if that file exists. */
@@ -17,8 +17,8 @@ export function findTool(tool: string): string | null {
 }
 
 /**
- * Why a test that needs these tools must be skipped, or null if they are all there.
- * @throws in CI, instead of giving a reason
+ * Returns the reason to skip a test that needs these tools, or null if all are installed.
+ * @throws in CI if a required tool is missing
  */
 export function requires(...tools: readonly string[]): string | null {
   const missing = tools.filter((tool) => findTool(tool) === null);
@@ -29,7 +29,7 @@ export function requires(...tools: readonly string[]): string | null {
   return `${reason}; .ci/install installs the tools of the tests`;
 }
 
-/** The name and `ignore` option of a test or step that is skipped if there is a reason. */
+/** Returns the `name` and `ignore` options for a test that is skipped unless `reason` is null. */
 export function skipIf(reason: string | null, name: string): { name: string; ignore: boolean } {
   return { name: reason === null ? name : `${name} (skipped: ${reason})`, ignore: reason !== null };
 }

@@ -6,7 +6,7 @@ import { type FlowControl, takeFlowControl } from "./tls_server.ts";
 export interface TlsDial {
   readonly host: string;
   readonly port: number;
-  /** The options' `host` or `servername` is the name that the server's certificate must show. */
+  /** The server's certificate is verified against `host` or `servername` in these options. */
   readonly tls: ConnectionOptions;
   readonly signal?: AbortSignal | undefined;
 }

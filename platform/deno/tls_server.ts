@@ -3,12 +3,12 @@ import { createServer, type Server, type TlsOptions, type TLSSocket } from "node
 import { handshakeTimeoutMs } from "../limits.ts";
 import { NetworkError, type PeerIdentity, type TlsIdentity } from "../mod.ts";
 
-/** node:tls, because Deno's own TLS server cannot ask for client certificates (denoland/deno#26825). */
+/** Options for a node:tls server. Deno's own cannot request client certificates (denoland/deno#26825). */
 export interface TlsServerOptions {
   readonly host: string;
   readonly port: number;
   readonly tls: TlsIdentity;
-  /** `require` refuses a handshake without a certificate that `tls.ca` signed; `ask` lets it pass, unauthenticated. */
+  /** Without a certificate signed by `tls.ca`, `require` rejects a client and `ask` treats it as anonymous. */
   readonly clientCertificates: "none" | "ask" | "require";
   readonly alpn?: readonly string[];
   readonly onConnection: (socket: TLSSocket) => void;
@@ -19,7 +19,7 @@ export interface TlsServer {
   readonly port: number;
   /** Stops accepting. */
   close(): void;
-  /** Connections that were accepted and whose handshake is under way. Each says `close` when it has gone, then or later. */
+  /** Returns the accepted connections that are still in the TLS handshake. Each emits `close` eventually. */
   greeting(): readonly Socket[];
 }
 
@@ -29,8 +29,8 @@ function texts(value: unknown): string[] {
 }
 
 /**
- * The verified client certificate's subject, or null. A subject is readable even when verification failed, so
- * `authorized` decides first.
+ * Returns the subject of the verified client certificate, or null. `authorized` must be checked first, because the
+ * subject is readable even if verification failed.
  */
 export function peerOf(socket: TLSSocket): PeerIdentity | null {
   if (socket.authorized !== true) return null;
@@ -54,7 +54,7 @@ interface Handle {
   readStop(): void;
 }
 
-/** The TCP socket's own handle below the TLS socket's; null where this Deno keeps it elsewhere. */
+/** Returns the native TCP handle under a TLS socket, or null if this Deno version stores it elsewhere. */
 function tcpHandle(socket: TLSSocket): Handle | null {
   const parent: unknown = Reflect.get(socket, "_parent");
   const handle: unknown = typeof parent === "object" && parent !== null ? Reflect.get(parent, "_handle") : null;
@@ -65,10 +65,9 @@ function tcpHandle(socket: TLSSocket): Handle | null {
 }
 
 /**
- * Deno 2.9.6's TLS sockets do not hold a sender back: a paused one goes on reading and decrypting into memory without
- * a bound, and if the stream ends meanwhile, `end` and `close` may never come. So the TLS stream is never let to pause
- * by itself (no limit to its buffer), and whoever takes the data stops the TCP socket below it, which does hold back.
- * Call it in the turn in which the socket came.
+ * Provides backpressure for a TLS socket. In Deno 2.9.6 a paused TLS socket keeps buffering without limit, and may then
+ * never emit `end` or `close`. So this stops it from pausing itself, and pauses the underlying TCP handle instead. Call
+ * it in the same tick in which the socket is created.
  */
 export function takeFlowControl(socket: TLSSocket): FlowControl {
   const state: unknown = Reflect.get(socket, "_readableState");
@@ -97,9 +96,9 @@ function releaseHandle(socket: TLSSocket): void {
 }
 
 /**
- * Makes a server whose handshakes have a deadline, and cost nothing once their clients have left. Deno 2.9.6 keeps each such
- * socket until its own deadline: by a timer that it does not cancel, and with `allowHalfOpen` also its descriptor.
- * @returns with the server, the TCP sockets whose handshake is under way
+ * Creates a TLS server with a handshake timeout that frees abandoned handshakes immediately. Deno 2.9.6 would retain
+ * each such socket until its own timeout, and with `allowHalfOpen` also the descriptor.
+ * @returns the server, and a function that lists the TCP sockets still in the handshake
  */
 export function createTlsServer(
   options: TlsOptions,
@@ -115,7 +114,7 @@ export function createTlsServer(
     socket.allowHalfOpen = true;
     onConnection(socket);
   });
-  // As an option, 0 would mean the default.
+  // Disable the built-in timeout. Passing 0 as an option would select the default.
   Reflect.set(server, "_handshakeTimeout", 0);
   server.on("connection", (tcp: Socket) => {
     deadlines.set(tcp, setTimeout(() => tcp.destroy(), handshakeTimeoutMs));

@@ -7,7 +7,7 @@ import { openTls } from "./https_upgrade.ts";
 import { createTlsServer, type FlowControl, takeFlowControl } from "./tls_server.ts";
 import { socketBytes } from "./upgraded.ts";
 
-/** With any other Deno takes the certificate, and then lets every handshake hang. */
+/** The supported key types. With any other, Deno accepts the certificate but every handshake hangs. */
 const usableKeys = ["rsa", "ed25519", "prime256v1", "secp384r1", "secp521r1"];
 
 /** These streams use node:tls, because Deno's own listener keeps one certificate for its whole life. */
@@ -36,7 +36,7 @@ export const tlsStreams: TlsStreams = {
     await once(server.listen(at.port, at.host), "listening").catch((cause) => {
       throw new NetworkError(`Cannot listen on ${address}: ${String(cause)}`, { cause });
     });
-    // A failed accept passes.
+    // Accept errors are transient.
     server.on("error", () => {});
     const bound = server.address();
     const stopAccepting = async () => void (server.listening && server.close());
@@ -66,7 +66,7 @@ export const tlsStreams: TlsStreams = {
     if (!usableKeys.includes(kind)) throw new Error(`TLS cannot use a key of ${kind}`);
     if (!certificate.checkPrivateKey(privateKey)) throw new Error("the key does not match the certificate");
     attempt("TLS cannot use this certificate and key", () => createSecureContext({ cert, key }));
-    // Many a certificate that was made by hand has only a common name, and curl takes it.
+    // Fall back to the common name, as curl does, because many hand-made certificates have no SAN.
     const names = certificate.subjectAltName?.match(/(?<=DNS:)[^,]+/g) ?? certificate.subject?.match(/(?<=^CN=).+/m) ??
       [];
     return { names: names.map((name) => name.toLowerCase()), notAfter: Date.parse(certificate.validTo) };

@@ -11,7 +11,7 @@ import { connectDeno } from "./connect.ts";
 import { byteConnection } from "./streams.ts";
 import { encodeHead, headLength, type HttpHead, parseHead } from "./http_head.ts";
 
-/** One request for another protocol, on a connection of its own. */
+/** Sends a protocol upgrade request on a new connection. */
 export async function requestUpgrade(
   url: URL,
   tls: Partial<TlsIdentity> | undefined,
@@ -51,7 +51,7 @@ async function open(url: URL, tls: Partial<TlsIdentity> = {}, signal?: AbortSign
   return socketBytes(socket, flow);
 }
 
-/** Sends the head of a request for another protocol, and reads what is answered. A refusal ends the connection. */
+/** Sends an upgrade request and reads the response. The connection is closed unless the status is 101. */
 export async function askForUpgrade(conn: ByteConnection, request: Uint8Array): Promise<UpgradeAnswer> {
   await conn.write(request);
   const buffer = new Uint8Array(readBufferBytes);
@@ -77,7 +77,7 @@ export async function askForUpgrade(conn: ByteConnection, request: Uint8Array): 
   return { status, headers, connection: null, text };
 }
 
-/** A refusal's body, as far as its length or the connection's end says; of chunks, the first is enough. */
+/** Reads the body of a rejected upgrade, up to its length or EOF. Only the first chunk of a chunked body is read. */
 async function readRefusal(conn: ByteConnection, headers: Headers, begun: Uint8Array): Promise<string> {
   const announced = Number(headers.get("content-length") ?? maxRefusalBytes);
   const wanted = Math.min(Number.isFinite(announced) ? announced : 0, maxRefusalBytes);
@@ -93,7 +93,7 @@ async function readRefusal(conn: ByteConnection, headers: Headers, begun: Uint8A
   return headers.has("transfer-encoding") ? text.replace(/^[0-9a-f]+\r\n/i, "").replace(/\r\n.*$/s, "") : text;
 }
 
-/** The connection, with what came behind the answer's head first. */
+/** Wraps a connection so that reads first return `early`, the bytes received after the response head. */
 function bytesOf(inner: ByteConnection, early: Uint8Array): ByteConnection {
   let rest = early;
   return {
@@ -108,7 +108,7 @@ function bytesOf(inner: ByteConnection, early: Uint8Array): ByteConnection {
       return count;
     },
     closeWrite: async () => {
-      // Deno's TLS connections have no half-close; the protocols that are spoken here say goodbye themselves.
+      // Deno's TLS connections cannot half-close. The upgraded protocols have their own close messages.
     },
   };
 }

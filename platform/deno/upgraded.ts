@@ -15,8 +15,8 @@ export interface Beginning {
 }
 
 /**
- * Waits for the first request's head. Resolves early, with no upgrade, for a head that is too long: the server behind
- * knows what to say. Null: the connection has ended. The socket is stopped when it resolves.
+ * Reads the first request's head and pauses the socket. An oversized head counts as no upgrade, so that the backend
+ * rejects it. Returns null if the connection closes first.
  */
 export function readBeginning(socket: TLSSocket, flow: FlowControl): Promise<Beginning | null> {
   return new Promise((resolve) => {
@@ -48,15 +48,15 @@ export function readBeginning(socket: TLSSocket, flow: FlowControl): Promise<Beg
   });
 }
 
-/** The bytes of a socket that was dialled or accepted for them alone. */
+/** Wraps a socket as a {@linkcode ByteConnection} that owns it. */
 export function socketBytes(socket: Socket, flow: FlowControl): ByteConnection {
   const connection = new TlsBytes(socket, flow, new Uint8Array(0));
-  // A caller that closes during a write has given up on the other end, and waiting for the write could take for ever.
+  // Destroy the socket if a write is pending, because the peer may never read it.
   connection.close = () => void (socket.writableLength > 0 ? socket.destroy() : socket.destroySoon());
   return connection;
 }
 
-/** A socket of node:tls or node:net as a byte stream that holds its sender back. `early` has been read already. */
+/** Adapts a node:tls or node:net socket to a byte stream with backpressure. `early` holds bytes already read. */
 export class TlsBytes implements ByteConnection {
   readonly remote: string;
   readonly #socket: Socket;
@@ -128,8 +128,8 @@ export class TlsBytes implements ByteConnection {
 }
 
 /**
- * Answers one request that asks to be upgraded. Deno.serve cannot: it answers upgrades that are no WebSocket by itself,
- * and reads a WebSocket faster than its messages are taken.
+ * Serves one upgrade request. Deno.serve is unsuitable: it responds to non-WebSocket upgrades by itself, and reads
+ * WebSockets without backpressure.
  */
 export async function serveUpgrade(
   socket: TLSSocket,
@@ -161,7 +161,7 @@ export async function serveUpgrade(
   await respond(connection, response);
 }
 
-/** For handlers that take a WebSocket as the web has it: messages are pushed, from the turn after this one. */
+/** Adapts a pull-based WebSocket to a callback-based channel. Delivery starts in the next microtask. */
 function channelOver(socket: ServerWebSocket, protocol: string): WebSocketChannel {
   let bufferedBytes = 0;
   const channel: WebSocketChannel = {
@@ -187,7 +187,7 @@ function channelOver(socket: ServerWebSocket, protocol: string): WebSocketChanne
   return channel;
 }
 
-/** A refusal, or an answer to a request that only looked like an upgrade. The end of the connection ends its body. */
+/** Sends an ordinary response to an upgrade request. Closing the connection delimits the body. */
 async function respond(connection: ByteConnection, response: Response): Promise<void> {
   try {
     const headers = new Headers(response.headers);
@@ -196,7 +196,7 @@ async function respond(connection: ByteConnection, response: Response): Promise<
     await connection.write(encodeHead(`HTTP/1.1 ${response.status} ${response.statusText}`, headers));
     if (response.body !== null) { for await (const chunk of response.body) await connection.write(chunk); }
   } catch {
-    // The client has gone; leaving the loop has cancelled the body.
+    // The client disconnected. Exiting the loop has already cancelled the body.
   }
   connection.close();
 }

@@ -3,8 +3,8 @@ import { createContext, Script } from "node:vm";
 import type { UserModules } from "../user_modules.ts";
 import { createTimers } from "./clock.ts";
 
-/** Polled: editors save by replacing a file, which ends a watch on it. */
-const lookMs = 250;
+/** Files are polled, because editors save by replacing the file, which would end a watch on it. */
+const pollIntervalMs = 250;
 
 /** @param loadMs how long a module may take to load */
 export function createUserModules(loadMs = 20_000): UserModules {
@@ -14,18 +14,19 @@ export function createUserModules(loadMs = 20_000): UserModules {
   return {
     async load(path) {
       const url = `${pathToFileURL(path)}?${crypto.randomUUID()}`;
-      await loadElsewhere(url, loadMs);
+      await loadInSubprocess(url, loadMs);
       const module: { default?: unknown } = await import(url);
       return module.default;
     },
     async follow(path, stop, use) {
-      const look = () => Deno.stat(path).then(({ mtime, size, ino }) => `${mtime?.getTime()} ${size} ${ino}`, () => "");
-      let seen = await look();
+      const readFileVersion = () =>
+        Deno.stat(path).then(({ mtime, size, ino }) => `${mtime?.getTime()} ${size} ${ino}`, () => "");
+      let seen = await readFileVersion();
       await use();
       void (async () => {
-        while (await timers.sleep(lookMs, stop).then(() => true, () => false)) {
+        while (await timers.sleep(pollIntervalMs, stop).then(() => true, () => false)) {
           const before = seen;
-          if ((seen = await look()) !== before && !stop.aborted) await use();
+          if ((seen = await readFileVersion()) !== before && !stop.aborted) await use();
         }
       })();
     },
@@ -36,8 +37,8 @@ export function createUserModules(loadMs = 20_000): UserModules {
   };
 }
 
-/** Nothing can end a loop at a module's top level but the end of its process. */
-async function loadElsewhere(url: string, withinMs: number): Promise<void> {
+/** Test-loads a module in a subprocess, since an infinite loop at its top level can only be stopped by a kill. */
+async function loadInSubprocess(url: string, withinMs: number): Promise<void> {
   const program =
     "await import(Deno.args[0]).then(() => Deno.exit(), (error) => { console.error(String(error)); Deno.exit(1); })";
   const options = { stdin: "null", stdout: "null", stderr: "piped", env: { NO_COLOR: "1" } } as const;

@@ -5,7 +5,9 @@ function sizeOf(data: Uint8Array | string): number {
   return typeof data === "string" ? data.length : data.length;
 }
 
-/** The web's WebSocket as a channel. What is sent before the handshake ends waits, up to a bound; beyond it the socket closes. */
+/**
+ * Wraps a standard WebSocket as a channel. Sends are queued until it opens, and exceeding the queue limit closes it.
+ */
 export function webSocketChannel(socket: WebSocket, protocol?: string): WebSocketChannel {
   socket.binaryType = "arraybuffer";
   let pending: (Uint8Array | string)[] = [];
@@ -39,7 +41,7 @@ export function webSocketChannel(socket: WebSocket, protocol?: string): WebSocke
     },
   };
   function transmit(data: Uint8Array | string): void {
-    // send() wants an ArrayBuffer behind the view; ours never stands on a SharedArrayBuffer.
+    // The cast is safe because our data is never backed by a SharedArrayBuffer.
     socket.send(typeof data === "string" ? data : data as Uint8Array<ArrayBuffer>);
   }
   socket.addEventListener("open", () => {
@@ -52,7 +54,7 @@ export function webSocketChannel(socket: WebSocket, protocol?: string): WebSocke
     if (early === null) event();
     else early.push(event);
   }
-  // A server may speak in the packet of its handshake: events wait for a turn in which the callbacks are set.
+  // Messages can arrive with the handshake, so hold events for one tick until the caller has set its callbacks.
   socket.addEventListener("open", () => {
     handOver = setTimeout(() => {
       const events = early ?? [];
@@ -71,7 +73,8 @@ export function webSocketChannel(socket: WebSocket, protocol?: string): WebSocke
     pending = [];
     pendingBytes = 0;
     const code = event.code === 0 ? 1006 : event.code;
-    if (handOver === undefined) channel.onClose(code, event.reason); // never opened: nothing to wait for
+    // The socket never opened, so no events are queued.
+    if (handOver === undefined) channel.onClose(code, event.reason);
     else deliver(() => channel.onClose(code, event.reason));
   });
   return channel;

@@ -3,15 +3,15 @@ import { toError } from "../../base/errors.ts";
 import { closeFlushMs, firstReadBufferBytes, readBufferBytes } from "../limits.ts";
 import { writeAll } from "./streams.ts";
 
-/** A connected byte pipe below a frame connection: Deno's own socket, or node's where client certificates are asked for. */
+/** The byte transport under a frame connection: a Deno socket, or a node:tls socket for mutual TLS. */
 export interface Wire {
-  /** Begins delivery. `onEnd` comes once: without an error at the end of the stream. */
+  /** Starts delivering data. `onEnd` is called once, without an error at a clean end of stream. */
   start(onData: (chunk: Uint8Array) => void, onEnd: (error?: Error) => void): void;
-  /** Resolves when the kernel has taken all of `bytes`. */
+  /** Resolves when the kernel has accepted all of `bytes`. */
   write(bytes: Uint8Array): Promise<void>;
-  /** Says goodbye and ends; what was written has been taken. Idempotent. */
+  /** Closes gracefully, after all writes have completed. Idempotent. */
   close(): void;
-  /** Ends at once. Idempotent. */
+  /** Closes immediately. Idempotent. */
   destroy(): void;
 }
 
@@ -45,8 +45,8 @@ export function denoWire(conn: Deno.Conn): Wire {
 }
 
 /**
- * A node:tls socket. Data flow from the first turn on and wait here for `start`, because the socket's own waiting loses
- * the end of the stream (see tls_server.ts). Only types of node:tls are used: a process without TLS does not load it.
+ * Wraps a node:tls socket. Data is buffered here until `start`, because a paused socket can lose its `end` event (see
+ * tls_server.ts). Only types are imported from node:tls, so a process without TLS does not load it.
  */
 export function nodeWire(socket: TLSSocket): Wire {
   let early: Uint8Array[] = [];
@@ -62,7 +62,7 @@ export function nodeWire(socket: TLSSocket): Wire {
   socket.on("error", (error: Error) => void (failure = error));
   socket.on("end", end);
   socket.on("close", end);
-  // Not as node's Buffer, whose slice() is a view.
+  // Convert from Buffer, whose slice() does not copy.
   socket.on("data", (chunk: Uint8Array) => deliver(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length)));
   return {
     start(onData, onEnd) {

@@ -7,7 +7,7 @@ const skippableMagic = 0x184d2a50;
 const runLengthBlock = 1;
 const skipStepBytes = 64 * 1024;
 
-/** The data frames in order; each must be read to its end before the next. @throws Error for what is no zstd stream */
+/** Yields the data frames in order. Read each one fully before the next. @throws Error if the input is not zstd */
 export async function* zstdFrames(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<AsyncIterable<Uint8Array>> {
   const source = new Source(bytes);
   try {
@@ -36,7 +36,7 @@ async function* frame(magic: Uint8Array, source: Source): AsyncGenerator<Uint8Ar
     const header = await source.take(3);
     const bits = littleEndian(header);
     isLast = (bits & 1) === 1;
-    // The checksum goes with the last block: the decompressor may end without asking for more.
+    // Include the checksum with the last block, because the decompressor may stop reading after it.
     const length = ((bits >> 1 & 3) === runLengthBlock ? 1 : bits >> 3) + (isLast ? checksumBytes : 0);
     yield concatBytes([...head, header, await source.take(length)]);
   }

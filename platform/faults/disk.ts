@@ -2,16 +2,16 @@ import { type Disk, DiskError, type DiskFile } from "../mod.ts";
 
 /** The injected faults of a component's disk. */
 export interface DiskCondition {
-  /** No file may grow and none may be made; writing over what is there, reading, renaming and removing go on. */
+  /** Creating or growing a file fails. Overwriting, reading, renaming and removing still work. */
   readonly full: boolean;
 }
 
-/** The condition as it stands now: the disk below asks at every write. */
+/** Holds the current fault condition, which {@linkcode faultyDisk} checks on every write. */
 export class DiskFaults {
   condition: DiskCondition | null = null;
 }
 
-/** The same disk, which can be told to be full: what ENOSPC looks like, without root and without filling anything. */
+/** Wraps a disk so that it can simulate ENOSPC, without root and without filling a real disk. */
 export function faultyDisk(disk: Disk, faults: DiskFaults): Disk {
   return {
     ...disk,

@@ -8,10 +8,7 @@ interface Held {
   readonly deliver: () => void;
 }
 
-/**
- * The data in flight in one direction of a connection. It stays in order, and each piece is delivered when the link
- * lets it through.
- */
+/** The data in flight in one direction of a connection. It is delivered in order, as the link's faults allow. */
 export class Lane {
   readonly #direction: Direction;
   readonly #deps: Pick<Platform, "clock" | "timers">;
@@ -37,11 +34,11 @@ export class Lane {
     return this.#heldBytes;
   }
 
-  /** At once and without a trace when nothing is wrong and nothing is ahead of it. */
+  /** Schedules `deliver`. It runs synchronously if the link has no fault and nothing is queued. */
   pass(bytes: number, deliver: () => void): void {
     if (this.#direction.condition === null && this.#held.length === 0) return deliver();
     const now = this.#deps.clock.monotonic();
-    // A stream keeps its order: nothing overtakes what is late.
+    // Preserve order: data is never due before earlier data.
     const dueAt = Math.max(now + this.#direction.drawDelayMs(), this.#held.at(-1)?.dueAt ?? 0);
     this.#held.push({ bytes, dueAt, deliver });
     this.#heldBytes += bytes;
@@ -49,7 +46,7 @@ export class Lane {
     this.#drain();
   }
 
-  /** Drops what is held. */
+  /** Discards queued data. */
   close(): void {
     this.#unsubscribe();
     this.#timer?.cancel();
@@ -59,14 +56,14 @@ export class Lane {
   }
 
   #drain(): void {
-    if (this.#draining) return; // deliver() may send more
+    if (this.#draining) return; // deliver() may re-enter by sending more.
     this.#draining = true;
     this.#timer?.cancel();
     this.#timer = null;
     let next = this.#held[0];
     while (next !== undefined && this.#direction.condition?.cut !== true) {
       const waitMs = next.dueAt - this.#deps.clock.monotonic();
-      // Healed means healed: what was under way on a slow link comes at once.
+      // Once the fault is cleared, delayed data is delivered immediately.
       if (waitMs > 0 && this.#direction.condition !== null) {
         this.#timer = this.#deps.timers.schedule(waitMs, () => this.#drain());
         break;

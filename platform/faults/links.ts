@@ -3,12 +3,12 @@ import { resendMs } from "./limits.ts";
 
 /** The injected faults of one direction of one link, in the simulator's terms (`platform/sim/links.ts`). */
 export interface LinkCondition {
-  /** Nothing arrives, nothing is refused: what is sent waits, as a TCP stream's bytes do, until the link is healed. */
+  /** Blackholes the link. As with TCP, sent data waits until the link is restored. */
   readonly cut: boolean;
   readonly delayMs: Millis;
-  /** Up to this much more, evenly spread. */
+  /** The maximum extra delay, uniformly distributed. */
   readonly jitterMs: Millis;
-  /** Share of segments lost on the way; a reliable stream resends each after 200 ms. */
+  /** The fraction of segments that are lost. A reliable stream retransmits each after 200 ms. */
   readonly lossRate: number;
 }
 
@@ -18,10 +18,7 @@ export interface LinkRule extends LinkCondition {
   readonly to: string;
 }
 
-/**
- * One direction of one link as it stands now. Whoever moves bytes asks `condition` first: null, the only value without
- * faults, costs one read of a field.
- */
+/** The current faults of one direction of a link. Senders check `condition` first, which is null without faults. */
 export class Direction {
   #condition: LinkCondition | null = null;
   readonly #deps: Pick<Platform, "timers" | "random">;
@@ -40,13 +37,13 @@ export class Direction {
     for (const notify of [...this.#changed]) notify();
   }
 
-  /** @return ends the subscription */
+  /** Calls `notify` when the condition changes. Returns a function that unsubscribes. */
   onChange(notify: () => void): () => void {
     this.#changed.add(notify);
     return () => void this.#changed.delete(notify);
   }
 
-  /** How long the next segment takes, loss included. */
+  /** Returns a random delay for the next segment, including any retransmission. */
   drawDelayMs(): Millis {
     const condition = this.#condition;
     if (condition === null) return 0;
@@ -55,7 +52,7 @@ export class Direction {
     return condition.delayMs + condition.jitterMs * random.next() + (lost ? resendMs : 0);
   }
 
-  /** Resolves when one segment has got through; rejects with the signal's reason. For what has an order of its own. */
+  /** Waits until one segment would arrive, or rejects on abort. Concurrent calls may resolve in any order. */
   async pass(signal?: AbortSignal | null): Promise<void> {
     for (;;) {
       signal?.throwIfAborted();
@@ -89,16 +86,13 @@ export interface Link {
 export interface LinkFaultsConfig {
   /** The name of this process's component. */
   readonly self: string;
-  /**
-   * Names the component that listens at an address (`unix:...`, `tcp:host:port`). Null means none, so it is never
-   * disturbed.
-   */
+  /** Maps an address (`unix:...`, `tcp:host:port`) to its component, or to null if faults never apply to it. */
   readonly nameOf: (address: string) => string | null;
 }
 
 /**
- * The faults of every link that this process dials. A link belongs to its dialler, who disturbs both directions: the
- * other end cannot tell from a unix socket who called.
+ * The faults of every link that this process dials. The dialer injects them in both directions, because the listener on
+ * a Unix socket cannot identify its peer.
  */
 export class LinkFaults {
   readonly #config: LinkFaultsConfig;
@@ -122,13 +116,15 @@ export class LinkFaults {
     return this.#deps.timers;
   }
 
-  /** Replaces all rules; the last one that names a direction holds. Connections that are open feel it at once. */
+  /** Replaces all rules, also for open connections. The last matching rule for a direction wins. */
   set(rules: readonly LinkRule[]): void {
     this.#rules = rules;
     for (const [name, link] of this.#links) this.#apply(name, link);
   }
 
-  /** The link to whoever listens at `address`; null when that is no component. The same for every address of one name. */
+  /**
+   * Returns the link to the component at `address`, or null if there is none. A component's addresses share one link.
+   */
   to(address: string): Link | null {
     const name = this.#config.nameOf(address);
     if (name === null) return null;
