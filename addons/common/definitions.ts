@@ -5,7 +5,7 @@ import { type Manifest, manifest } from "./manifests.ts";
 export type Schema = Readonly<Record<string, unknown>>;
 export type Check = readonly [cel: string, message: string];
 
-/** A name that ends with `!` is required. */
+/** Builds an object schema. A field whose name ends with `!` is required. */
 export function object(fields: Readonly<Record<string, Schema>>, ...checks: Check[]): Schema {
   const required = Object.keys(fields).filter((name) => name.endsWith("!")).map((name) => name.slice(0, -1));
   const properties = Object.fromEntries(Object.entries(fields).map(([name, each]) => [name.replace("!", ""), each]));
@@ -17,7 +17,7 @@ export function checked(schema: Schema, ...checks: Check[]): Schema {
   return { ...schema, "x-kubernetes-validations": checks.map(([rule, message]) => ({ rule, message })) };
 }
 
-/** @param key the field that tells its items apart */
+/** @param key the field that uniquely identifies an item */
 export function list(items: Schema, maxItems: number, key?: string): Schema {
   const keyed = key === undefined ? {} : { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": [key] };
   return { type: "array", items, maxItems, ...keyed };
@@ -43,12 +43,15 @@ export function usually(value: unknown, schema: Schema): Schema {
   return { ...schema, default: value };
 }
 
-/** For `kubectl explain`. */
+/** Adds the description that `kubectl explain` shows. */
 export function about(description: string, schema: Schema): Schema {
   return { ...schema, description };
 }
 
-/** `type` names the one field that is there. @param members by type: the field's name and schema */
+/**
+ * Builds a discriminated union: `type` selects the one field that must be set.
+ * @param members the field name and schema for each type
+ */
 export function union(members: Readonly<Record<string, readonly [string, Schema]>>): Schema {
   const checks = Object.entries(members).map(([type, [field]]): Check => [
     `has(self.${field}) == (self.type == '${type}')`,
@@ -57,20 +60,23 @@ export function union(members: Readonly<Record<string, readonly [string, Schema]
   return object({ "type!": oneOf(...Object.keys(members)), ...Object.fromEntries(Object.values(members)) }, ...checks);
 }
 
-/** In CEL: an optional field, or its zero. */
+/** Returns a CEL expression for an optional field that falls back to `zero`. */
 export function optional(field: string, zero = "''"): string {
   return `(has(${field}) ? ${field} : ${zero})`;
 }
 
 export const string: Schema = { type: "string" };
 
-/** Defines kinds of one version, with columns by JSONPath. @param review the URL that a group of k8s.io must name */
+/**
+ * Returns a builder of single-version CRDs whose printer columns are given as JSONPaths.
+ * @param approvalUrl the API approval URL that a k8s.io group requires
+ */
 export function definer(
-  review?: string,
+  approvalUrl?: string,
 ): (info: ResourceInfo, schema: Schema, columns: Readonly<Record<string, string>>) => Manifest {
   return (info, openAPIV3Schema, columns) => {
     const { group, version: name, kind, resource: plural, singular, shortNames, categories } = info;
-    const annotations = review === undefined ? {} : { "api-approved.kubernetes.io": review };
+    const annotations = approvalUrl === undefined ? {} : { "api-approved.kubernetes.io": approvalUrl };
     const additionalPrinterColumns = Object.entries({ ...columns, Age: ".metadata.creationTimestamp" })
       .map(([name, jsonPath]) => ({ name, type: jsonPath.includes("creationTime") ? "date" : "string", jsonPath }));
     const subresources = Object.fromEntries(info.subresources.map((each) => [each, {}]));

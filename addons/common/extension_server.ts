@@ -15,7 +15,7 @@ import type {
   RequestContext,
 } from "../../platform/mod.ts";
 
-/** An add-on that serves an API of its own, behind an APIService and to whoever reaches its pod. */
+/** Options of an extension API server. Clients reach it through an APIService or directly at its pod. */
 
 export interface ExtensionOptions {
   readonly address: Address;
@@ -25,13 +25,11 @@ export interface ExtensionOptions {
 /** The dependencies that authenticate and authorize a request. */
 export interface RequestAuth {
   readonly auth: DelegatedAuth;
-  /**
-   * The common names of the front proxies that may set identity headers. If it is empty, any client of their CA may.
-   */
+  /** The common names of front proxies that may set identity headers. Empty allows any client of their CA. */
   readonly proxyNames: readonly string[];
 }
 
-/** Serves with the client CA and the front proxy CA that the API server publishes. */
+/** Starts an HTTPS server that trusts the client CA and front proxy CA published by the API server. */
 export async function serveExtension(
   { address, serving }: ExtensionOptions,
   handlerFor: (requestAuth: RequestAuth) => HttpHandler,
@@ -76,8 +74,8 @@ function callerOf(
 ): PeerIdentity | null {
   if (!proxyPeer || (names.length > 0 && !names.includes(proxyPeer.commonName))) return peer;
   const lines = headerLines(request.headers) ?? [];
-  const said = (header: string) =>
+  const headerValues = (header: string) =>
     lines.filter(([name]) => name.toLowerCase() === header).map(([, value]) => fromUtf8(fromLatin1(value)));
-  const [user, another] = said("x-remote-user");
-  return !user || another !== undefined ? null : { commonName: user, organizations: said("x-remote-group") };
+  const [user, another] = headerValues("x-remote-user");
+  return !user || another !== undefined ? null : { commonName: user, organizations: headerValues("x-remote-group") };
 }

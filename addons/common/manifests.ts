@@ -7,14 +7,14 @@ import { hollowNodeLabel } from "../../api/simulated.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { KeyPair } from "../../platform/mod.ts";
 
-/** An object of an add-on, and what it is. */
+/** An add-on's object, paired with its resource type. */
 export type Manifest = readonly [kinds.ResourceInfo, KubeObject];
 
 export const namespace = "kube-system";
-/** Tells an add-on's objects from others' of the same name. */
+/** Distinguishes an add-on's objects from unrelated objects with the same name. */
 export const managedByLabel = "app.kubernetes.io/managed-by";
 
-/** Annotations of every add-on's pods: a healthy cluster shows no Warning Events. */
+/** Annotations for add-on pods that keep a normal start-up from producing Warning Events. */
 export const quietStartup = { [quietStartupAnnotation]: "true" };
 
 const rbac = "rbac.authorization.k8s.io";
@@ -29,12 +29,12 @@ export function manifest(info: kinds.ResourceInfo, metadata: ObjectMeta, fields:
   }];
 }
 
-/** Verbs and resources are separated by blanks. */
+/** Builds an RBAC rule from space-separated verbs and resources. */
 export function rule(verbs: string, group: string, resources: string): PolicyRule {
   return { apiGroups: [group], resources: resources.split(" "), verbs: verbs.split(" ") };
 }
 
-/** A ServiceAccount, with what it may do everywhere and in its own namespace. */
+/** Builds a ServiceAccount with cluster-wide (`everywhere`) and namespaced (`atHome`) RBAC rules. */
 export function account(name: string, rules: { everywhere: PolicyRule[]; atHome: PolicyRule[] }): Manifest[] {
   const role = { name: `system:${name}` };
   const subjects = [{ kind: "ServiceAccount", name, namespace }];
@@ -47,7 +47,10 @@ export function account(name: string, rules: { everywhere: PolicyRule[]; atHome:
   ];
 }
 
-/** The account of an add-on that serves an API: beside `rules` it may write Events, and ask who its callers are. */
+/**
+ * Builds an extension API server's account: `rules`, plus writing Events and delegated authentication and
+ * authorization.
+ */
 export function extensionAccount(name: string, rules: PolicyRule[]): Manifest[] {
   return account(name, {
     everywhere: [
@@ -60,7 +63,7 @@ export function extensionAccount(name: string, rules: PolicyRule[]): Manifest[] 
   });
 }
 
-/** Rules that become part of a default role, and so of those above it. */
+/** Builds a ClusterRole that is aggregated into the default `role`, and thus into more privileged ones. */
 export function partOfRole(role: "view" | "edit", name: string, rules: PolicyRule[]): Manifest {
   return manifest(kinds.clusterRoles, { name, labels: { [`${rbac}/aggregate-to-${role}`]: "true" } }, { rules });
 }
@@ -74,7 +77,7 @@ export function labelsOf(name: string): Record<string, string> {
   return { "k8s-app": name };
 }
 
-/** One pod of a built-in image. Deployment and account are called as the container is. */
+/** Builds a one-replica Deployment. The Deployment and its ServiceAccount take the container's name. */
 export function workload(container: Container, volumes: Volume[] = []): Manifest {
   const { name } = container;
   const labels = labelsOf(name);
@@ -87,7 +90,7 @@ export function workload(container: Container, volumes: Volume[] = []): Manifest
   return manifest(kinds.deployments, { name, labels }, { spec });
 }
 
-/** It keeps off hollow nodes, where nothing runs. */
+/** Builds an add-on's pod template. It excludes hollow nodes, which run no containers. */
 export function podTemplate(container: Container, volumes: Volume[]): PodTemplateSpec {
   const { name } = container;
   const labels = labelsOf(name);
@@ -102,7 +105,7 @@ export function podTemplate(container: Container, volumes: Volume[]): PodTemplat
         ...container,
         securityContext: {
           allowPrivilegeEscalation: false,
-          // Without a bundler the sources are mounted, which belong to whoever made the cluster.
+          // Unbundled builds mount the sources, which are owned by the user who created the cluster.
           capabilities: { add: ["DAC_OVERRIDE"], drop: ["ALL"] },
           readOnlyRootFilesystem: true,
         },
@@ -112,7 +115,7 @@ export function podTemplate(container: Container, volumes: Volume[]): PodTemplat
   };
 }
 
-/** @param serving signed by itself */
+/** @param serving a self-signed certificate, which is also used as the CA bundle */
 export function apiService(
   { group, version }: { readonly group: string; readonly version: string },
   service: { readonly name: string; readonly port: number },
@@ -131,11 +134,11 @@ export function apiService(
   });
 }
 
-/** `/livez` and `/readyz`. Patient, because on a busy machine a restart makes nothing faster. */
+/** Probes `/livez` and `/readyz`. The limits are generous because restarts do not help on a busy machine. */
 export function probes(port: string, scheme: "HTTP" | "HTTPS"): Partial<Container> {
-  const ask = (path: string) => ({ httpGet: { path, port, scheme }, timeoutSeconds: 30 });
+  const httpProbe = (path: string) => ({ httpGet: { path, port, scheme }, timeoutSeconds: 30 });
   return {
-    startupProbe: { ...ask("/readyz"), periodSeconds: 1, failureThreshold: 300 },
-    livenessProbe: { ...ask("/livez"), periodSeconds: 10, failureThreshold: 6 },
+    startupProbe: { ...httpProbe("/readyz"), periodSeconds: 1, failureThreshold: 300 },
+    livenessProbe: { ...httpProbe("/livez"), periodSeconds: 10, failureThreshold: 6 },
   };
 }

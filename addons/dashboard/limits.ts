@@ -1,25 +1,25 @@
-/** Beyond it the session that was used longest ago ends. */
+/** Above this limit the least recently used session is evicted. */
 export const sessionsMax = 1_000;
-/** So that one user cannot end everybody else's. */
+/** Keeps one user from evicting all other users' sessions. */
 export const sessionsOfUserMax = 20;
 export const sessionIdleMs = 12 * 3_600_000;
-/** Watches, logs and terminals of one session. */
+/** The maximum number of open watches, logs and terminals per session. */
 export const socketsMax = 100;
 /** The largest request body that an apiserver accepts. */
 export const bodyBytesMax = 3 * 1024 * 1024;
 /** The largest body of a sign-in or of a request to inject a fault. */
 export const ownBodyBytesMax = 64 * 1024;
-/** A stream waits while the browser is so far behind. */
+/** A stream pauses while this many bytes are buffered for the browser. */
 export const backlogBytes = 1024 * 1024;
 export const backlogPollMs = 20;
-/** Our apiservers may keep a watch's changes so long and send them together; others ignore it. */
+/** Sauropod's apiserver may batch watch events for this long. Other apiservers ignore the setting. */
 export const gatherMs = 50;
-/** A terminal cannot be made to wait: it is cut off. */
+/** A terminal has no backpressure, so it is disconnected when its backlog exceeds this size. */
 export const terminalBacklogBytesMax = 16 * 1024 * 1024;
 export const reviewTimeoutMs = 5_000;
-/** How often the right to see the control plane is asked for again. */
+/** How often the permission to view the control plane is rechecked. */
 export const rightFreshMs = 5_000;
-/** While no apiserver answers, its last word counts so long for looking and healing. */
+/** While no apiserver responds, a cached permission to view and heal stays valid for this long. */
 export const rightStaleMs = 3_600_000;
 /** The page keeps this many lines of a log. */
 export const logLinesMax = 2_000;

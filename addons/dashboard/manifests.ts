@@ -8,8 +8,8 @@ const name = "dashboard";
 export const dashboardPod = { port: 9090, pageDirectory: "/etc/dashboard" };
 
 /**
- * The dashboard's ServiceAccount has no role. The page comes in a ConfigMap, since a built-in image holds no npm
- * package.
+ * Builds the dashboard's objects. Its ServiceAccount has no role. The page is shipped in a ConfigMap because built-in
+ * images contain no npm packages.
  */
 export function dashboardObjects(files: PageFiles): Manifest[] {
   const labels = labelsOf(name);
@@ -30,7 +30,7 @@ export function dashboardObjects(files: PageFiles): Manifest[] {
   ];
 }
 
-/** @param read a file of the pod */
+/** @param read reads a file in the pod */
 export function mountedPage(read: (path: string) => string): PageFiles {
   const entries: [string, string][] = JSON.parse(read(`${dashboardPod.pageDirectory}/page.json`));
   return new Map(entries.map(([file, text]) => [file, Uint8Array.fromBase64(text)]));

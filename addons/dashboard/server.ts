@@ -15,13 +15,13 @@ export interface DashboardOptions {
   readonly address: Address;
   readonly cluster: { readonly name: string; readonly server: string; readonly ca: string | undefined };
   readonly files: PageFiles;
-  /** The kubeconfig's user; null: everybody brings a token. */
+  /** The kubeconfig's user, or null if every user must sign in with a token. */
   readonly owner: { readonly namespace: string; credentials(): Promise<Credentials> } | null;
   readonly plane: Plane | null;
 }
 
 export interface Dashboard extends Component {
-  /** An address that signs in as the owner. The key is in its fragment, which browsers send to nobody. */
+  /** Returns a URL that signs in as the owner. The key is in the fragment, which browsers never send. */
   link(uses: "once" | "always"): Promise<string>;
 }
 
@@ -32,14 +32,14 @@ const contentTypes: Readonly<Record<string, string>> = {
   svg: "image/svg+xml",
 };
 
-/** Serves the page, and passes its requests on to the API with the credentials of whoever signed in. */
+/** Serves the page and proxies its requests to the API with the signed-in user's credentials. */
 export function startDashboard(
   { address, cluster, files, owner, plane }: DashboardOptions,
   { network, clock, timers, random }: Pick<Platform, "network" | "clock" | "timers" | "random">,
 ): Dashboard {
   const sessions = new Sessions({ clock, random });
   const keys = new Map<string, "once" | "always">();
-  // Never the owner's client: an apiserver believes a certificate before it looks at a token.
+  // Token users need their own client: an apiserver would prefer the owner's client certificate to the token.
   const tokenClient = network.http.client({ tls: cluster.ca === undefined ? {} : { ca: cluster.ca } });
 
   function credentialsOf({ key, token }: Json): NonNullable<DashboardOptions["owner"]> {
@@ -88,7 +88,7 @@ export function startDashboard(
     }
 
     const session = sessions.use(headers.get(sessionHeader) ?? "");
-    if (url.pathname.startsWith("/k8s/")) return await passOn(request, url.pathname.slice(4) + url.search, session);
+    if (url.pathname.startsWith("/k8s/")) return await proxyToApi(request, url.pathname.slice(4) + url.search, session);
     if (route === "GET /session") return json(session.identity);
     if (route === "DELETE /session") {
       sessions.close(session);
@@ -132,17 +132,20 @@ export function startDashboard(
   };
 }
 
-/** Two headers go there and one comes back: none by which the page could be somebody else, or the API set a cookie. */
-async function passOn(request: Request, path: string, { upstream }: Session): Promise<Response> {
+/**
+ * Proxies a request to the API. Only allowlisted headers pass, so the page cannot impersonate a user and the API cannot
+ * set cookies.
+ */
+async function proxyToApi(request: Request, path: string, { upstream }: Session): Promise<Response> {
   const body = await readBody(request, limits.bodyBytesMax);
-  const only = (headers: Headers, ...names: string[]) =>
+  const pickHeaders = (headers: Headers, ...names: string[]) =>
     Object.fromEntries([...headers].filter(([name]) => names.includes(name)));
   const answer = await upstream.fetch(path, {
     method: request.method,
-    headers: only(request.headers, "accept", "content-type"),
+    headers: pickHeaders(request.headers, "accept", "content-type"),
     body: body.length === 0 ? null : body,
   });
-  const headers = { ...guardHeaders, ...only(answer.headers, "content-type") };
+  const headers = { ...guardHeaders, ...pickHeaders(answer.headers, "content-type") };
   return new Response(answer.body, { status: answer.status, headers });
 }
 

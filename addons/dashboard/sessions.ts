@@ -10,21 +10,21 @@ export interface Session {
   readonly id: string;
   readonly identity: Identity;
   readonly upstream: Upstream;
-  /** Ends each of its WebSockets. */
+  /** A close function for each of the session's WebSockets. */
   readonly sockets: Set<() => void>;
-  /** When the API last allowed it. */
+  /** When the API last granted each permission. */
   readonly granted: Map<Right, number>;
-  /** When the rights were last asked for. */
+  /** When the permissions were last checked. */
   reviewedAt: number;
   usedAt: number;
 }
 
 /**
- * The sessions of signed-in users. Tokens stay here: the browser keeps an ID that means nothing once the server has
- * ended.
+ * Holds the sessions of signed-in users. Tokens stay on the server; the browser only gets an ID that is invalid after a
+ * restart.
  */
 export class Sessions {
-  /** The one used longest ago first. */
+  /** Sessions by ID, least recently used first. */
   readonly #all = new Map<string, Session>();
   readonly #deps: Pick<Platform, "clock" | "random">;
 
@@ -50,7 +50,7 @@ export class Sessions {
     return session;
   }
 
-  /** @throws {ApiError} 401 */
+  /** Returns the session and marks it as used. @throws {ApiError} 401 if it is unknown or expired */
   use(id: string): Session {
     const session = this.#all.get(id);
     const now = this.#deps.clock.monotonic();
@@ -72,14 +72,15 @@ export class Sessions {
 }
 
 /**
- * Breaking needs the API's word now. Looking and healing matter most while it is silent: then its last word counts.
+ * Checks the user's permission. Injecting a fault needs a fresh access review. Viewing and healing matter most while
+ * the API is down, so they fall back to the cached result.
  * @throws {ApiError}
  */
 export async function requireRight(session: Session, to: "look" | "break" | "heal", clock: Clock): Promise<void> {
   const right = to === "look" ? "view" : "inject";
   const isGranted = () => clock.monotonic() - (session.granted.get(right) ?? -Infinity) < limits.rightStaleMs;
   const ageMs = clock.monotonic() - session.reviewedAt;
-  // A page that keeps looking does not wait for the review: the map must not stall with the apiserver that it shows.
+  // Refresh in the background for a polling page, so that the map does not hang when the apiserver does.
   if (to === "look" && isGranted() && ageMs < 2 * limits.rightFreshMs) {
     if (ageMs > limits.rightFreshMs) review(session, clock).catch(() => {});
     return;

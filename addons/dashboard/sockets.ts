@@ -1,7 +1,6 @@
 /**
- * Long-running responses travel by WebSocket: a browser opens six HTTP/1.1 connections to a server for all its tabs,
- * and watches would use them up. Binary messages are the API's bytes; a text message is a Status that says why there
- * are no more.
+ * Relays long-running responses over WebSockets, because watches would exhaust the browser's six HTTP/1.1 connections
+ * per server. Binary messages carry the API's bytes; a text message is a final error Status.
  */
 import { ApiError, errorFromBody, serviceUnavailable } from "../../api/status.ts";
 import { utf8 } from "../../base/bytes.ts";
@@ -11,7 +10,7 @@ import type { Timers, WebSocketChannel } from "../../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { Session } from "./sessions.ts";
 
-/** The body of a GET, as fast as the browser takes it. */
+/** Streams the body of a GET request to the browser, with backpressure. */
 export function relayBody(
   browser: WebSocketChannel,
   session: Session,
@@ -31,7 +30,7 @@ export function relayBody(
   });
 }
 
-/** The channels of `pods/exec`, both ways. An empty message tells the browser that it may begin. */
+/** Relays `pods/exec` in both directions. An empty message signals to the browser that it may start sending. */
 export function relayExec(
   browser: WebSocketChannel,
   session: Session,
@@ -39,7 +38,7 @@ export function relayExec(
 ): Promise<void> {
   return whileOpen(browser, session, async (signal) => {
     const pod = await session.upstream.exec(path);
-    // The terminal's size: a kubelet waits less long for it than a busy browser may take to answer.
+    // Send the terminal size from here, because the kubelet may time out before a busy browser sends it.
     if (first !== null) pod.send(utf8(first));
     await new Promise<void>((resolve, reject) => {
       const passTo = (to: WebSocketChannel) => (data: Uint8Array | string) => {
@@ -56,7 +55,7 @@ export function relayExec(
   });
 }
 
-/** Runs `relay` until it ends, the browser leaves or the session does. Never rejects. */
+/** Runs `relay` until it finishes, the browser disconnects or the session ends. Never rejects. */
 async function whileOpen(
   browser: WebSocketChannel,
   { sockets }: Session,

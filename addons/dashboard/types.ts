@@ -1,12 +1,12 @@
-/** The messages that the page and its server exchange beside the Kubernetes API. */
+/** The messages of the dashboard's own API, between the page and its server. */
 
-/** `GET /session` */
+/** The response to `GET /session`. */
 export interface Identity {
   readonly user: string;
   readonly cluster: string;
   /** The namespace of the kubeconfig's context or of the ServiceAccount, or "" for none. */
   readonly namespace: string;
-  /** Whether the server sees the cluster's processes. */
+  /** Whether the server has access to the control plane's processes. */
   readonly hasPlane: boolean;
 }
 
@@ -22,32 +22,32 @@ export interface PlaneComponent {
   readonly watches: number | null;
 }
 
-/** `GET /plane` */
+/** The response to `GET /plane`. */
 export interface PlaneView {
   readonly components: readonly PlaneComponent[];
   /** A sentence for each injected fault. */
   readonly faults: readonly string[];
   /** The chaos scenarios that can run on this cluster. */
   readonly scenarios: readonly string[];
-  /** The one under way, or the last. */
+  /** The running chaos scenario, or else the most recent one. */
   readonly trial: Trial | null;
 }
 
-/** One fault under load. Times are milliseconds since it began. */
+/** A chaos run that injects one fault under load. Times are milliseconds since its start. */
 export interface Trial {
   readonly scenario: string;
   readonly elapsedMs: number;
-  /** A request of the load: when it was due, how long it took, whether it was answered. */
+  /** For each load request: its scheduled time, its latency and whether it got a response. */
   readonly requests: readonly (readonly [atMs: number, tookMs: number, isAnswered: boolean])[];
   readonly marks: readonly TrialMark[];
-  /** Null while it runs. */
+  /** The result, or null while the run is in progress. */
   readonly outcome: ChaosResult | { readonly error: string } | null;
 }
 
 export interface TrialMark {
   readonly what: "fault" | "leader" | "write" | "watches" | "recovered";
   readonly atMs: number;
-  /** A component, or "". */
+  /** The name of the component involved, or "". */
   readonly who: string;
 }
 
@@ -57,11 +57,11 @@ export interface ChaosResult {
   readonly acknowledged: number;
   readonly lost: number;
   readonly watchErrors: number;
-  /** As `cluster chaos run` prints it, with the counterexample if there is one. */
+  /** The output of `cluster chaos run`, including any counterexample. */
   readonly report: string;
 }
 
-/** `POST /faults`. The target of `trial` is a scenario, `heal` has none, that of the others is a component. */
+/** The body of `POST /faults`. The target is a scenario for `trial`, unused for `heal`, and otherwise a component. */
 export interface Fault {
   readonly action: typeof faultActions[number];
   readonly target: string;
@@ -75,15 +75,15 @@ export interface Plane {
   inject(fault: Fault, user: string): Promise<void>;
 }
 
-/** The permissions that RBAC has to grant. No apiserver serves these resources: they exist in roles alone. */
+/** The permissions that RBAC must grant. These resources appear only in roles; no apiserver serves them. */
 export const planeRights = {
   view: { verb: "list", group: "sauropod.dev", resource: "components" },
   inject: { verb: "create", group: "sauropod.dev", resource: "faults" },
 } as const;
 
-/** Gzipped, by name. */
+/** The page's gzipped files by name. */
 export type PageFiles = ReadonlyMap<string, Uint8Array<ArrayBuffer>>;
 
 export const sessionHeader = "x-sauropod-session";
-/** Browsers give a WebSocket no headers: it offers this protocol, and its session as a second one. */
+/** Browsers cannot set WebSocket headers, so the page offers this subprotocol and its session ID as a second. */
 export const socketProtocol = "dashboard.sauropod.dev";

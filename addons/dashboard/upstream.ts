@@ -3,13 +3,13 @@ import { errorFromBody, serviceUnavailable, unauthorized } from "../../api/statu
 import type { HttpClient, Timers, WebSocketChannel } from "../../platform/mod.ts";
 import { reviewTimeoutMs } from "./limits.ts";
 
-/** How one user is known to the API: by the client's certificate, or by a token. */
+/** A user's API credentials: the client's TLS certificate or a bearer token. */
 export interface Credentials {
   readonly client: HttpClient;
   readonly token: string | undefined;
 }
 
-/** The API as one user sees it. The dashboard has no rights of its own there. */
+/** An API client that acts as one user. The dashboard has no API permissions of its own. */
 export class Upstream {
   readonly #server: string;
   readonly #credentials: () => Promise<Credentials>;
@@ -21,11 +21,11 @@ export class Upstream {
     this.#timers = timers;
   }
 
-  /** @param path begins with a slash @throws {ApiError} 503 when no answer came */
+  /** @param path must start with a slash @throws {ApiError} 503 if there is no response */
   async fetch(path: string, init: RequestInit & { headers: Record<string, string> }): Promise<Response> {
     const { client, token } = await this.#credentials();
     const headers = { ...init.headers, ...headersOf(token) };
-    // On one machine a compressor costs more than it saves.
+    // Over loopback, compression costs more than it saves.
     if (this.#server.startsWith("https://127.")) headers["accept-encoding"] = "identity";
     return await client.fetch(this.#server + path, { ...init, headers, redirect: "manual" }).catch((error: Error) => {
       throw serviceUnavailable(error.message);
@@ -38,7 +38,7 @@ export class Upstream {
     return await client.webSocket(this.#server + path, { protocols, headers: headersOf(token) });
   }
 
-  /** @throws {ApiError} 401 when the API knows nobody by these credentials */
+  /** Returns the authenticated user name. @throws {ApiError} 401 if the credentials are not accepted */
   async user(): Promise<string> {
     const status = await this.#review("authentication.k8s.io/v1", "SelfSubjectReview", undefined);
     const user = text(dig(status, "userInfo", "username"));
@@ -52,16 +52,16 @@ export class Upstream {
   }
 
   async #review(apiVersion: string, kind: string, spec: object | undefined): Promise<unknown> {
-    const patience = new AbortController();
+    const timeoutAbort = new AbortController();
     const timer = this.#timers.schedule(reviewTimeoutMs, () => {
-      patience.abort(new Error(`No answer from ${this.#server} within ${reviewTimeoutMs} ms`));
+      timeoutAbort.abort(new Error(`No answer from ${this.#server} within ${reviewTimeoutMs} ms`));
     });
     try {
       const response = await this.fetch(`/apis/${apiVersion}/${kind.toLowerCase()}s`, {
         method: "POST",
         headers: { "content-type": "application/json" },
         body: JSON.stringify({ apiVersion, kind, spec }),
-        signal: patience.signal,
+        signal: timeoutAbort.signal,
       });
       const body: unknown = await response.json().catch(() => null);
       if (!response.ok) throw errorFromBody(response.status, body);

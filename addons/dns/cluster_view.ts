@@ -8,25 +8,25 @@ import { clusterAddresses } from "./core/cluster.ts";
 import type { ClusterView } from "./types.ts";
 
 export interface WatchedCluster extends ClusterView {
-  /** Resolves when every name of the cluster is known. */
+  /** Resolves when the informers have synced. */
   readonly synced: Promise<void>;
   readonly hasSynced: boolean;
   /** Counts the changes to all watched objects so far. */
   readonly changes: number;
-  /** Pods cost a watch of all of them: it is there from the first call on. */
+  /** Starts watching all pods on the first call. This is opt-in because the watch is expensive. */
   watchPods(): Promise<void>;
   stop(): void;
 }
 
 const serviceLabel = "kubernetes.io/service-name";
 
-/** Thousands are held, and nobody asks for these. */
+/** Drops managedFields and annotations, which DNS never reads, to save memory. */
 function slim<T extends KubeObject>(object: T): T {
   const { managedFields: _managed, annotations: _annotations, ...metadata } = object.metadata ?? {};
   return { ...object, metadata };
 }
 
-/** The cluster's names, from its API: kept up by watches, so a change is answered as soon as it is heard of. */
+/** Watches the objects that have DNS names, so that responses reflect changes immediately. */
 export function watchCluster(deps: InformerDeps & { readonly client: RestClient }): WatchedCluster {
   const { client, clock } = deps;
   let serial = Math.floor(clock.now() / 1000);

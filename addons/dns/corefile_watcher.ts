@@ -26,14 +26,14 @@ interface WatcherDeps extends InformerDeps {
  */
 export async function watchCorefile(first: string, deps: WatcherDeps): Promise<CorefileWatcher> {
   const { client, log } = deps;
-  let known: string | null = null;
+  let lastText: string | null = null;
   let reloads = true;
   const mutex = new Mutex();
 
   async function serve(text: string): Promise<void> {
-    if (text === known || !reloads) return;
-    const isFirst = known === null;
-    known = text;
+    if (text === lastText || !reloads) return;
+    const isFirst = lastText === null;
+    lastText = text;
     try {
       const settings = readCorefile(text);
       await deps.apply(settings);

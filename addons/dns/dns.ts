@@ -18,12 +18,12 @@ import { type Answer, Resolver, type ResolverBlock } from "./resolver.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 
 export interface DnsConfig {
-  /** Where questions are answered, port 53 usually. */
+  /** The address to listen on. The port is usually 53. */
   readonly host: string;
   readonly port: number;
-  /** As others know it. */
+  /** The address at which clients reach this server. */
   readonly ownAddress: string;
-  /** Where the kubelet has put it. Its changes are heard of from the API. */
+  /** The path of the mounted Corefile. Later changes are read from the API. */
   readonly corefile: string;
 }
 
@@ -31,14 +31,14 @@ export interface DnsDeps extends Platform {
   readonly client: RestClient;
 }
 
-/** The cluster's DNS server: CoreDNS's part, by a Corefile. */
+/** Starts the cluster DNS server, a CoreDNS replacement that is configured by a Corefile. */
 export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   const { client, disk, network, timers, clock, random, log } = deps;
   const metrics = dnsMetrics(deps.metrics);
   const view = watchCluster({ client, clock, timers, random, log });
   const events = createEventRecorder({ component: "coredns" }, deps);
   const http = new Map<number, HttpListener>();
-  /** Questions sent out to see whether they come back, and what to do then. */
+  /** Callbacks by probe name, run when a loop detection query comes back to this server. */
   const probes = new Map<string, () => void>();
   let resolver: Resolver | null = null;
   let applied: { readonly settings: Settings; readonly upstreams: string } | null = null;
@@ -50,7 +50,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   let watcher: CorefileWatcher | null = null;
   let stopping: Promise<void> | null = null;
 
-  function tell(reason: string, message: string): void {
+  function recordWarning(reason: string, message: string): void {
     const about = {
       apiVersion: apiVersionOf(configMaps),
       kind: "ConfigMap",
@@ -118,11 +118,11 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     reloads++;
     metrics.reloaded(true);
     probes.clear();
-    for (const block of blocks) if (block.loop) seekLoop(block, resolver);
+    for (const block of blocks) if (block.loop) detectLoop(block, resolver);
   }
 
-  /** A question that nobody else asks: if it arrives here, questions go round. */
-  function seekLoop(block: ResolverBlock, asked: Resolver): void {
+  /** Forwards a query for a random name. If that query arrives back here, there is a forwarding loop. */
+  function detectLoop(block: ResolverBlock, asked: Resolver): void {
     const unique = () => String(random.int(0x7fffffff));
     const name = [unique(), unique(), ...block.zone];
     const [forwarder] = block.forwarders;
@@ -136,7 +136,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
         `Questions for ${nameText(block.zone)} that are forwarded to ${servers} come back: nobody is asked ` +
         "for names outside of the cluster. Write the address of another resolver behind forward in the ConfigMap coredns";
       log.error(message);
-      tell("ForwardLoop", message);
+      recordWarning("ForwardLoop", message);
     });
     const question = { name, type: recordTypes.HINFO, class: 1 };
     forwarder.ask(question, { overTcp: false, dnssecOk: false, checkingDisabled: false }).catch(() => {});
@@ -150,7 +150,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     return await resolver.answer(question, { overTcp, dnssecOk, checkingDisabled: query.checkingDisabled });
   }
 
-  /** All paths at every port: each is asked for one. */
+  /** Opens and closes HTTP listeners to match `ports`. For simplicity, every port serves all paths. */
   async function serveHttp(ports: readonly (number | null)[]): Promise<void> {
     const wanted = new Set(ports.filter((port) => port !== null));
     for (const [port, server] of http) {
@@ -160,11 +160,11 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     }
     for (const port of wanted) {
       if (http.has(port)) continue;
-      http.set(port, await network.http.serve({ address: `tcp:${config.host}:${port}`, handler: show }));
+      http.set(port, await network.http.serve({ address: `tcp:${config.host}:${port}`, handler: handleHttp }));
     }
   }
 
-  function show(request: Request): Response {
+  function handleHttp(request: Request): Response {
     const isReady = view.hasSynced && stopping === null;
     switch (new URL(request.url).pathname) {
       case "/health":
@@ -184,11 +184,11 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
       apply: (settings) => applying.run(() => apply(settings)),
       refused(message) {
         metrics.reloaded(false);
-        tell("InvalidCorefile", message);
+        recordWarning("InvalidCorefile", message);
       },
     });
     void followUpstreams();
-    // Answers that names are not there, because nothing is known yet, would be believed.
+    // Wait for the informers to sync, because clients would trust an NXDOMAIN from an empty cache.
     const late = Promise.withResolvers<void>();
     const timer = timers.schedule(limits.startUpMs, late.resolve);
     await Promise.race([view.synced, late.promise]);
@@ -205,7 +205,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
         await ready.catch(() => {});
         watcher?.stop();
         stopped.abort();
-        // No longer ready, and still there: who sends us a question has not heard of it yet.
+        // Keep serving while unready, because clients may not have noticed the shutdown yet.
         await timers.sleep(lameduckMs);
         await listener?.close();
         for (const server of http.values()) await server.close();

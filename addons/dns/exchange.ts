@@ -16,7 +16,7 @@ export interface ExchangeDeps {
 
 export interface Exchanged {
   readonly message: Message;
-  /** On the wire. */
+  /** The message's encoded size. */
   readonly bytes: number;
 }
 
@@ -26,8 +26,9 @@ interface Exchange {
 }
 
 /**
- * One question to one server. Whoever wants to answer in its place has to guess a port and the message's id, which the
- * caller draws. @throws {NetworkError} when nobody answers in time
+ * Sends one query to one server. A spoofed response must guess the source port and the message ID, which the caller
+ * must randomize.
+ * @throws {NetworkError} on timeout
  */
 export async function exchange(
   server: DnsServer,
@@ -47,7 +48,7 @@ export async function exchange(
   }
 }
 
-/** The answer to `message` in `bytes`; null: it is something else. */
+/** Decodes `bytes` as the response to `message`. Returns null if it is malformed or does not match. */
 function readAnswer(bytes: Uint8Array, message: Message): Exchanged | null {
   try {
     const answer = decodeMessage(bytes);
@@ -106,7 +107,7 @@ async function byStream(
   }
 }
 
-/** A message as it travels by TCP: its length comes first. */
+/** Prefixes a message with its two-byte length, as DNS over TCP requires. */
 export function frame(bytes: Uint8Array): Uint8Array {
   const framed = new Uint8Array(2 + bytes.length);
   new DataView(framed.buffer).setUint16(0, bytes.length);
@@ -114,7 +115,7 @@ export function frame(bytes: Uint8Array): Uint8Array {
   return framed;
 }
 
-/** The messages of a TCP connection. */
+/** Reads length-prefixed DNS messages from a TCP connection. */
 export class FrameStream {
   readonly #connection: Pick<ByteConnection, "read">;
   #buffered = new Uint8Array(0);
@@ -123,7 +124,7 @@ export class FrameStream {
     this.#connection = connection;
   }
 
-  /** Null at the end, and when a message is longer than `maxBytes`. */
+  /** Returns the next message, or null at EOF or if it exceeds `maxBytes`. */
   async next(maxBytes: number): Promise<Uint8Array | null> {
     const header = await this.#take(2);
     if (header === null) return null;

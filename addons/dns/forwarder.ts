@@ -8,23 +8,23 @@ import * as limits from "./limits.ts";
 export type ForwarderDeps = ExchangeDeps & Pick<Platform, "clock" | "random">;
 
 export interface AskOptions {
-  /** The client takes long answers; who asked by datagram is told that there is more, and asks again. */
+  /** The client uses TCP and accepts long responses. A UDP client gets a truncated one and retries itself. */
   readonly overTcp: boolean;
   readonly dnssecOk: boolean;
   readonly checkingDisabled: boolean;
 }
 
-/** Asks the servers of one `forward`. */
+/** Forwards queries to the upstream servers of one `forward` directive. */
 export class Forwarder {
   readonly #settings: ForwardSettings;
   readonly #servers: readonly DnsServer[];
   readonly #deps: ForwarderDeps;
-  /** Until when each server that did not answer is asked last. */
-  readonly #restUntil = new Map<DnsServer, number>();
-  /** Until when each name that no server answered for fails at once; the oldest first. */
+  /** Servers that failed to respond are tried last until this time. */
+  readonly #backoffUntil = new Map<DnsServer, number>();
+  /** Names for which all servers failed are rejected immediately until this time. The oldest entry is first. */
   readonly #failedUntil = new Map<string, number>();
   #turn = 0;
-  #underWay = 0;
+  #inFlight = 0;
 
   constructor(settings: ForwardSettings, servers: readonly DnsServer[], deps: ForwarderDeps) {
     this.#settings = settings;
@@ -41,16 +41,16 @@ export class Forwarder {
     return withinZone(name, zone) !== null && !except.some((each) => withinZone(name, each) !== null);
   }
 
-  /** The first answer of any server. @throws {NetworkError} when none answers in time */
+  /** Tries the servers in turn and returns the first response. @throws {NetworkError} if none responds in time */
   async ask(question: Question, options: AskOptions): Promise<Exchanged> {
     const { clock, random } = this.#deps;
     if (this.#servers.length === 0) throw new NetworkError("no upstream resolver is configured");
-    if (this.#underWay >= this.#settings.maxConcurrent) throw new NetworkError("too many queries in flight");
+    if (this.#inFlight >= this.#settings.maxConcurrent) throw new NetworkError("too many queries in flight");
     const key = nameKey(question.name);
     if ((this.#failedUntil.get(key) ?? -Infinity) > clock.monotonic()) {
       throw new NetworkError("no server answered for this name a moment ago");
     }
-    this.#underWay++;
+    this.#inFlight++;
     try {
       const deadline = clock.monotonic() + limits.forwardTimeoutMs;
       const order = this.#order();
@@ -64,19 +64,19 @@ export class Forwarder {
           ...query(random.int(0x10000), question, edns),
           checkingDisabled: options.checkingDisabled,
         };
-        // UDP is tried first, whatever the client chose, because some resolvers speak nothing else.
+        // Try UDP first, whatever the client used, because some resolvers support only UDP.
         const overTcp = this.#settings.forceTcp;
         try {
           const timeoutMs = Math.min(limits.forwardTryMs, leftMs);
           const answer = await exchange(server, message, { overTcp, timeoutMs }, this.#deps);
-          this.#restUntil.delete(server);
+          this.#backoffUntil.delete(server);
           if (!answer.message.isTruncated || overTcp || !options.overTcp) return answer;
           return await exchange(server, message, { overTcp: true, timeoutMs }, this.#deps);
         } catch (error) {
           if (!(error instanceof NetworkError)) throw error;
           failure = error;
-          this.#restUntil.set(server, clock.monotonic() + limits.forwardRestMs);
-          // A server that cannot even be reached fails at once: each has its turn, and no more.
+          this.#backoffUntil.set(server, clock.monotonic() + limits.forwardRestMs);
+          // An unreachable server fails instantly, so limit the attempts as well as the time.
           if (i + 1 >= Math.max(order.length, 3)) throw error;
         }
       }
@@ -84,11 +84,11 @@ export class Forwarder {
       this.#noteFailure(key);
       throw error;
     } finally {
-      this.#underWay--;
+      this.#inFlight--;
     }
   }
 
-  /** RFC 9520: a client's retries get SERVFAIL at once, in place of waiting for every time-out again. */
+  /** Caches a failure so that client retries get SERVFAIL immediately instead of timing out again (RFC 9520). */
   #noteFailure(key: string): void {
     this.#failedUntil.delete(key);
     this.#failedUntil.set(key, this.#deps.clock.monotonic() + limits.failureCacheMs);
@@ -103,7 +103,7 @@ export class Forwarder {
     const first = policy === "sequential" ? 0 : policy === "random" ? random.int(count) : this.#turn++ % count;
     const order = [...this.#servers.slice(first), ...this.#servers.slice(0, first)];
     const now = clock.monotonic();
-    const isResting = (server: DnsServer) => (this.#restUntil.get(server) ?? -Infinity) > now;
-    return [...order.filter((each) => !isResting(each)), ...order.filter(isResting)];
+    const isInBackoff = (server: DnsServer) => (this.#backoffUntil.get(server) ?? -Infinity) > now;
+    return [...order.filter((each) => !isInBackoff(each)), ...order.filter(isInBackoff)];
   }
 }

@@ -1,42 +1,42 @@
-/** Every bound of the cluster's DNS. */
+/** The limits and timeouts of the cluster DNS server. */
 
-/** Longest query that is read; questions are short. */
+/** The maximum size of a query. */
 export const maxQueryBytes = 4_096;
-/** Longest answer by UDP, however much a client says it takes. */
+/** The maximum size of a UDP response, even if the client advertises a larger one. */
 export const maxUdpBytes = 4_096;
 /** The largest UDP response for a client that announces no size (RFC 1035). */
 export const plainUdpBytes = 512;
-/** Queries under way at once; beyond them datagrams are dropped, as by a full network. */
+/** The maximum number of concurrent queries. Further UDP queries are dropped. */
 export const maxQueries = 2_000;
 export const maxConnections = 200;
-/** A TCP client that asks nothing for so long is cut off. */
+/** A TCP connection that is idle for this long is closed. */
 export const connectionIdleMs = 10_000;
-/** Aliases followed for one question. */
+/** The maximum number of CNAMEs followed per query. */
 export const maxAliases = 8;
 
-/** Time for one question to others, with every try. */
+/** The total timeout of a forwarded query, including retries. */
 export const forwardTimeoutMs = 5_000;
-/** Time for one server before the next is asked. */
+/** The timeout for one upstream server before the next is tried. */
 export const forwardTryMs = 1_500;
-/** A server that did not answer is asked last for so long. */
+/** An upstream server that failed to respond is tried last for this long. */
 export const forwardRestMs = 2_000;
-/** A name that no server answered for fails at once for so long. */
+/** After all upstream servers fail for a name, queries for it fail immediately for this long. */
 export const failureCacheMs = 2_000;
 export const maxCachedFailures = 1_000;
 export const maxForwards = 1_000;
 export const maxUpstreams = 15;
 
-/** Answers kept of each block, good and bad; more memory than this no Corefile can ask for. */
+/** The cap on each server block's positive and negative cache. A Corefile cannot raise it. */
 export const maxCachedAnswers = 10_000;
 export const maxCachedBytes = 4 * 1024 * 1024;
 
 export const maxCorefileBytes = 256 * 1024;
 export const maxServerBlocks = 100;
-/** Queries are answered without the cluster's names after this, until the API server is reached. */
+/** If the informers have not synced by then, the server starts without the cluster's names. */
 export const startUpMs = 5_000;
-/** How long answers go on after SIGTERM, if the Corefile does not say: proxies need a moment to learn of it. */
+/** The default time to keep serving after SIGTERM, so that proxies can remove this endpoint first. */
 export const lameduckMs = 1_000;
-/** Replies that are kept as bytes, at most 512 with their query. */
+/** The maximum number of cached encoded replies. Each takes at most 512 bytes, including its query. */
 export const maxKeptReplies = 10_000;
 /** How often the files that name upstream resolvers are read again. */
 export const upstreamCheckMs = 10_000;

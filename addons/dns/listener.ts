@@ -11,18 +11,18 @@ import type { Answer } from "./resolver.ts";
 export interface ListenerDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly network: Pick<Platform["network"], "datagrams" | "streams">;
   readonly metrics: DnsMetrics;
-  /** Grows with every change of what this server knows by itself. */
+  /** Returns a counter that increases whenever the server's authoritative data changes. */
   readonly version: () => number;
-  /** Null: nothing is to be said. */
+  /** Resolves a query, or returns null to send no response. */
   readonly answer: (query: Message, overTcp: boolean) => Promise<Answer | null>;
 }
 
 export interface DnsListener {
-  /** Ends what is under way, too. */
+  /** Stops listening and closes open connections. */
   close(): Promise<void>;
 }
 
-/** Speaks DNS over UDP and TCP at one address. */
+/** Serves DNS over UDP and TCP on one address. */
 export async function listenForQueries(
   { host, port }: { readonly host: string; readonly port: number },
   deps: ListenerDeps,
@@ -30,19 +30,19 @@ export async function listenForQueries(
   const { network, timers, log } = deps;
   const connections = new Set<ByteConnection>();
   const replies = new Replies<CountAnswer>();
-  let underWay = 0;
+  let inFlight = 0;
 
   const socket: DatagramSocket = await network.datagrams.bind({ host, port }, (datagram, from) => {
     const kept = replies.get(datagram, deps.version());
     if (kept !== undefined) {
-      kept.note(0); // far below the first bucket
+      kept.note(0); // A cache hit takes far less than the smallest histogram bucket.
       return socket.send(kept.bytes, from);
     }
-    if (underWay >= limits.maxQueries || datagram.length > limits.maxQueryBytes) return;
-    underWay++;
+    if (inFlight >= limits.maxQueries || datagram.length > limits.maxQueryBytes) return;
+    inFlight++;
     respond(datagram, false, deps, replies).then((answer) => {
       if (answer !== null) socket.send(answer, from);
-    }, (error) => log.error("failed to answer a query", { error })).finally(() => underWay--);
+    }, (error) => log.error("failed to answer a query", { error })).finally(() => inFlight--);
   });
 
   async function serve(connection: ByteConnection): Promise<void> {
@@ -59,7 +59,7 @@ export async function listenForQueries(
   const streams: StreamListener = await network.streams.listen(tcpAddress(host, port), {}, (connection) => {
     if (connections.size >= limits.maxConnections) return connection.close();
     connections.add(connection);
-    // Clients end connections as they like.
+    // Ignore errors, because clients may disconnect at any time.
     serve(connection).catch(() => {}).finally(() => {
       connections.delete(connection);
       connection.close();
@@ -77,7 +77,7 @@ export async function listenForQueries(
   };
 }
 
-/** Null: there is nothing to answer. */
+/** Returns the encoded response to a query, or null if none should be sent. */
 async function respond(
   bytes: Uint8Array,
   overTcp: boolean,
@@ -92,7 +92,7 @@ async function respond(
     if (!(error instanceof MessageError)) throw error;
     return malformed(bytes);
   }
-  if (query.isResponse) return null; // Two servers that answer each other's answers never end.
+  if (query.isResponse) return null; // Replying to a response could make two servers loop forever.
   const [question] = query.questions;
   const refusal = query.opcode !== 0
     ? rcodes.notImplemented
@@ -108,8 +108,11 @@ async function respond(
   if (answer === null) return null;
   const count = metrics.answered(question, overTcp ? "tcp" : "udp", answer.rcode);
   count((clock.monotonic() - startedAt) / 1000);
-  const says = Math.max(query.edns?.udpBytes ?? 0, limits.plainUdpBytes);
-  const reply = encodeMessage(replyTo(query, answer), overTcp ? 0xffff : Math.min(says, limits.maxUdpBytes));
+  const advertisedUdpBytes = Math.max(query.edns?.udpBytes ?? 0, limits.plainUdpBytes);
+  const reply = encodeMessage(
+    replyTo(query, answer),
+    overTcp ? 0xffff : Math.min(advertisedUdpBytes, limits.maxUdpBytes),
+  );
   replies?.put(bytes, version, answer, { bytes: reply, note: count });
   return reply;
 }
@@ -123,7 +126,7 @@ function replyTo(query: Message, answer: Answer): Message {
     ? null
     : { udpBytes: limits.maxUdpBytes, version: 0, dnssecOk: query.edns.dnssecOk };
   return {
-    // Field by field: V8 merges two objects slowly.
+    // Copy field by field, because spreading two objects is slow in V8.
     id: query.id,
     opcode: query.opcode,
     recursionDesired: query.recursionDesired,

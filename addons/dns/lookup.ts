@@ -7,9 +7,9 @@ import { type DnsServer, exchange, type ExchangeDeps } from "./exchange.ts";
 import * as limits from "./limits.ts";
 
 export interface Lookup {
-  /** As a program in the pod would write it, or an address. */
+  /** A domain name as a program in a pod would write it, or an IP address. */
   readonly name: string;
-  /** `A`, `SRV`; absent: addresses, or whose an address is. */
+  /** The record type, such as `SRV`. It defaults to A for a name and PTR for an address. */
   readonly type: string | undefined;
   /** The search domains of the pod's resolv.conf. */
   readonly searches: readonly string[];
@@ -17,9 +17,9 @@ export interface Lookup {
 }
 
 export interface LookupResult {
-  /** Lines as dig shows them; empty: the name has no such records. */
+  /** The records in dig's format. Empty if the name has none of this type. */
   readonly answers: readonly string[];
-  /** The names that were asked for, the last of which was there, if one was. */
+  /** The names that were queried, in order. On success the last one is the match. */
   readonly tried: readonly string[];
   readonly outcome: "found" | "noData" | "nameError" | "failed";
 }
@@ -27,8 +27,9 @@ export interface LookupResult {
 const dotsMin = 5;
 
 /**
- * Looks a name up as a pod would: with few dots the search path comes first (`options ndots:5`).
- * @throws {TypeError} for what is no name or type @throws {NetworkError} when nobody answers
+ * Resolves a name as a pod would: names with few dots try the search path first (`options ndots:5`).
+ * @throws {TypeError} if the name or type is invalid
+ * @throws {NetworkError} if the server does not respond
  */
 export async function lookUp(
   { name, type, searches, server }: Lookup,
@@ -45,8 +46,7 @@ export async function lookUp(
   for (const each of reverse === null ? candidates(plain, name.endsWith("."), searches) : [plain]) {
     tried.push(nameText(each));
     const question = { name: each, type: wanted, class: internet };
-    // The lookup uses TCP, because a Service answers no datagram of a socket that is bound to every address of the
-    // machine.
+    // Use TCP, because a Service does not reply to datagrams from a socket bound to the wildcard address.
     const how = { overTcp: true, timeoutMs: limits.forwardTimeoutMs + 500 };
     const { message } = await exchange(server, query(deps.random.int(0x10000), question, null), how, deps);
     if (message.answers.length > 0) return { answers: message.answers.map(recordText), tried, outcome: "found" };

@@ -13,7 +13,7 @@ import {
 import { hollowNodeLabel } from "../../api/simulated.ts";
 import { quietStartup } from "../common/manifests.ts";
 
-/** Names within the cluster are never kept: an answer follows a change at once. */
+/** The default Corefile. Cluster names are never cached, so responses reflect changes immediately. */
 export const defaultCorefile = `.:53 {
     errors
     health {
@@ -40,7 +40,7 @@ export interface DnsOptions {
   /** The tenth address of the Service range. */
   readonly clusterIP: string;
   readonly replicas: number;
-  /** Pods reach other networks by nothing else. */
+  /** Forces forwarding over TCP, for clusters whose pods cannot reach other networks over UDP. */
   readonly byTcp?: boolean;
 }
 
@@ -49,7 +49,7 @@ const labels = { "k8s-app": "kube-dns" };
 /** Dashboards and clients look for this name, which the Service has had since before CoreDNS. */
 const service = "kube-dns";
 
-/** All that the cluster's DNS is, called as kubeadm calls it, in the order in which it is made. */
+/** Returns the cluster DNS objects in creation order, with the names that kubeadm uses. */
 export function dnsObjects(place: DnsOptions): readonly (readonly [ResourceInfo, KubeObject])[] {
   const forward = "forward . /etc/resolv.conf {\n";
   const Corefile = place.byTcp === true
@@ -78,7 +78,7 @@ export function dnsObjects(place: DnsOptions): readonly (readonly [ResourceInfo,
         subjects: [coredns],
       }),
     ],
-    // Beyond CoreDNS: the Corefile's changes are heard of at once, and one that cannot be served is told of in an event.
+    // Unlike CoreDNS, this server watches its ConfigMap and reports an invalid Corefile in an Event.
     [
       roles,
       object(`${group}/v1`, "Role", { name: "coredns", namespace }, {
@@ -174,7 +174,7 @@ function deployment({ replicas }: DnsOptions): KubeObject {
             readinessProbe: { ...http("/ready", 8181), periodSeconds: 5, timeoutSeconds: 10, failureThreshold: 3 },
             securityContext: {
               allowPrivilegeEscalation: false,
-              // DAC_OVERRIDE: without a bundler the sources are mounted, which belong to whoever made the cluster.
+              // DAC_OVERRIDE is needed because unbundled builds mount sources owned by the cluster's creator.
               capabilities: { add: ["NET_BIND_SERVICE", "DAC_OVERRIDE"], drop: ["ALL"] },
               readOnlyRootFilesystem: true,
             },

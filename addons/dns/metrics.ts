@@ -1,7 +1,7 @@
 import type { Metrics } from "../../platform/mod.ts";
 import { type Question, rcodes, typeText } from "./core/message.ts";
 
-/** To be called each time that such an answer is given. */
+/** Records one response with its latency. */
 export type CountAnswer = (seconds: number) => void;
 
 export interface DnsMetrics {
@@ -20,7 +20,7 @@ const rcodeNames = new Map<number, string>([
   [rcodes.refused, "REFUSED"],
 ]);
 
-/** The metrics have the names that dashboards for CoreDNS query. */
+/** Creates the metrics, with CoreDNS's names so that existing dashboards work. */
 export function dnsMetrics(metrics: Metrics): DnsMetrics {
   const requests = metrics.counter("coredns_dns_requests_total", "Queries by type and protocol.");
   const responses = metrics.counter("coredns_dns_responses_total", "Responses by response code.");
@@ -30,7 +30,7 @@ export function dnsMetrics(metrics: Metrics): DnsMetrics {
   const reloads = metrics.gauge("coredns_reload_failed", "1 while the Corefile cannot be served as it is written.");
   return {
     answered({ type }, proto, rcode) {
-      // Types are the client's to choose, and a series each would be its to fill.
+      // Group unknown types, or clients could create an unbounded number of series.
       const name = typeText(type);
       const request = requests.with({ proto, type: name.startsWith("TYPE") ? "other" : name });
       const response = responses.with({ rcode: rcodeNames.get(rcode) ?? "other" });

@@ -12,7 +12,7 @@ import * as limits from "./limits.ts";
 import type { DnsMetrics } from "./metrics.ts";
 import type { ClusterView } from "./types.ts";
 
-/** A server block with what it stands on. */
+/** A server block with its loaded hosts table and forwarders. */
 export interface ResolverBlock extends ServerBlock {
   readonly table: HostsTable | null;
   readonly forwarders: readonly Forwarder[];
@@ -21,7 +21,7 @@ export interface ResolverBlock extends ServerBlock {
 export interface ResolverDeps extends Pick<Platform, "clock" | "random" | "log"> {
   readonly metrics: DnsMetrics;
   readonly view: ClusterView & { readonly hasSynced: boolean };
-  /** Where this server is. */
+  /** This server's IP address. */
   readonly ownAddress: string;
 }
 
@@ -31,17 +31,17 @@ export type Answer = Pick<
   "rcode" | "isAuthoritative" | "isTruncated" | "answers" | "authorities" | "additionals"
 >;
 
-const nothing = { isTruncated: false, answers: [], authorities: [], additionals: [] };
-const serverFailure: Answer = { ...nothing, rcode: rcodes.serverFailure, isAuthoritative: false };
-const refused: Answer = { ...nothing, rcode: rcodes.refused, isAuthoritative: false };
+const emptySections = { isTruncated: false, answers: [], authorities: [], additionals: [] };
+const serverFailure: Answer = { ...emptySections, rcode: rcodes.serverFailure, isAuthoritative: false };
+const refused: Answer = { ...emptySections, rcode: rcodes.refused, isAuthoritative: false };
 
 const clusterSetZone: Name = ["clusterset", "local"];
 
-/** Answers by one Corefile. A new one has a resolver of its own; what the old one is busy with goes on. */
+/** Resolves queries according to one Corefile. A reload creates a new Resolver; in-flight queries finish on the old. */
 export class Resolver {
   readonly #blocks: readonly (ResolverBlock & { readonly kept: AnswerCache | null })[];
   readonly #deps: ResolverDeps;
-  /** Zones whose questions come back to this server. */
+  /** The zones in which a forwarding loop was detected. */
   readonly #looping = new Set<string>();
 
   constructor(blocks: readonly ResolverBlock[], deps: ResolverDeps) {
@@ -56,7 +56,7 @@ export class Resolver {
     return this.#blocks;
   }
 
-  /** Names that only others know are not asked for any more. */
+  /** Disables forwarding for the block's zone. */
   stopForwarding({ zone }: ServerBlock): void {
     this.#looping.add(nameKey(zone));
   }
@@ -71,7 +71,7 @@ export class Resolver {
     const name = rewriteName(question.name, block.rewrites);
     const asked = name === question.name ? question : { ...question, name };
     const answer = this.#fromHosts(asked, block) ?? await this.#fromCluster(asked, block, options, aliases) ??
-      await this.#fromOthers(asked, block, options);
+      await this.#fromUpstream(asked, block, options);
     const restored = name === question.name ? answer : restoreName(answer, question.name, name);
     return block.loadbalance && aliases === 0 ? this.#shuffle(restored) : restored;
   }
@@ -79,12 +79,12 @@ export class Resolver {
   #fromHosts(question: Question, { hosts, table }: ResolverBlock): Answer | null {
     if (hosts === null || table === null || !isWithin(question.name, hosts.zones)) return null;
     const answers = answerHosts(question, table, hosts);
-    if (answers !== null) return { ...nothing, rcode: rcodes.noError, isAuthoritative: true, answers };
-    if (passesOn(question.name, hosts.fallthrough)) return null;
-    return { ...nothing, rcode: rcodes.nameError, isAuthoritative: true };
+    if (answers !== null) return { ...emptySections, rcode: rcodes.noError, isAuthoritative: true, answers };
+    if (fallsThrough(question.name, hosts.fallthrough)) return null;
+    return { ...emptySections, rcode: rcodes.nameError, isAuthoritative: true };
   }
 
-  /** Null: the name is not the cluster's, or is passed on. */
+  /** Resolves a cluster name. Returns null if the name is outside the cluster's zones or falls through. */
   async #fromCluster(
     question: Question,
     { cluster }: ResolverBlock,
@@ -93,7 +93,7 @@ export class Resolver {
   ): Promise<Answer | null> {
     if (cluster === null) return null;
     const { view } = this.#deps;
-    // So a Corefile that was written before the cluster joined a federation needs no change.
+    // Serve clusterset.local implicitly, so that the Corefile needs no change when the cluster joins a federation.
     const isImplied = view.hasImports && cluster.clusterSetZones.length === 0;
     const at = closestZone(question.name, [
       ...cluster.zones.map((zone) => ({ zone, isClusterSet: isWithin(zone, cluster.clusterSetZones) })),
@@ -104,14 +104,14 @@ export class Resolver {
     const outcome = this.#ask(question, at, cluster);
     const soa = () => [authorityRecord(at.zone, view.serial, cluster.ttlSeconds)];
     if (outcome.kind === "nameError") {
-      if (passesOn(question.name, cluster.fallthrough)) return null;
-      return { ...nothing, rcode: rcodes.nameError, isAuthoritative: true, authorities: soa() };
+      if (fallsThrough(question.name, cluster.fallthrough)) return null;
+      return { ...emptySections, rcode: rcodes.nameError, isAuthoritative: true, authorities: soa() };
     }
     if (outcome.kind === "found") {
       const authorities = outcome.answers.length === 0 ? soa() : [];
-      return { ...nothing, ...outcome, rcode: rcodes.noError, isAuthoritative: true, authorities };
+      return { ...emptySections, ...outcome, rcode: rcodes.noError, isAuthoritative: true, authorities };
     }
-    const alias = { ...nothing, rcode: rcodes.noError, isAuthoritative: true, answers: [outcome.alias] };
+    const alias = { ...emptySections, rcode: rcodes.noError, isAuthoritative: true, answers: [outcome.alias] };
     if (question.type === recordTypes.CNAME || aliases >= limits.maxAliases) return alias;
     const target = await this.#answer({ ...question, name: outcome.target }, options, aliases + 1);
     return { ...target, isAuthoritative: true, answers: [outcome.alias, ...target.answers] };
@@ -130,14 +130,14 @@ export class Resolver {
     };
     const settings = { ...cluster, ownAddress, isClusterSet };
     if (zone.at(-1)?.toLowerCase() === "arpa") {
-      // The names that addresses lead to lie in the zone that is none of addresses.
+      // PTR targets belong to the first zone that is not a reverse zone.
       const forward = cluster.zones.find((each) => each.at(-1)?.toLowerCase() !== "arpa");
       return forward === undefined ? { kind: "nameError" } : answerReverse(question, forward, exposed, settings);
     }
     return answerCluster(question, withinZone(question.name, zone) ?? [], zone, exposed, settings);
   }
 
-  async #fromOthers(
+  async #fromUpstream(
     question: Question,
     block: ResolverBlock & { readonly kept: AnswerCache | null },
     options: AskOptions,
@@ -168,7 +168,7 @@ export class Resolver {
     }
   }
 
-  /** Clients take the first address, and so share the servers among them. Aliases stay in front. */
+  /** Rotates the address records randomly to spread load, because clients use the first. CNAMEs stay in front. */
   #shuffle(answer: Answer): Answer {
     const isAddress = ({ type }: ResourceRecord) => type === recordTypes.A || type === recordTypes.AAAA;
     const addresses = answer.answers.filter(isAddress);
@@ -188,6 +188,6 @@ function isWithin(name: Name, zones: readonly Name[]): boolean {
   return zones.some((zone) => withinZone(name, zone) !== null);
 }
 
-function passesOn(name: Name, fallthrough: Fallthrough): boolean {
+function fallsThrough(name: Name, fallthrough: Fallthrough): boolean {
   return fallthrough !== null && isWithin(name, fallthrough);
 }

@@ -5,7 +5,7 @@ export interface ClusterView {
   hasNamespace(name: string): boolean;
   service(key: string): Readonly<Service> | undefined;
   slices(serviceKey: string): readonly Readonly<EndpointSlice>[];
-  /** The derived Service of a ServiceImport, which has all that DNS needs of it. */
+  /** Returns the Service derived from a ServiceImport, which has all the fields that DNS needs. */
   importedService(key: string): Readonly<Service> | undefined;
   importedSlices(key: string): readonly Readonly<EndpointSlice>[];
   readonly hasImports: boolean;
@@ -13,6 +13,6 @@ export interface ClusterView {
   servicesAt(address: string): readonly Readonly<Service>[];
   slicesAt(address: string): readonly Readonly<EndpointSlice>[];
   hasPod(namespace: string, address: string): boolean;
-  /** Seconds; grows with every change. */
+  /** The SOA serial: the Unix time of the last change, in seconds. */
   readonly serial: number;
 }

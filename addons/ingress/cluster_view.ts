@@ -14,27 +14,27 @@ import { planIngresses } from "./core/ingresses.ts";
 import { emptyPlan, type Plan } from "./core/plan.ts";
 import type { Certificate } from "./core/site.ts";
 
-/** Where the controller itself is. */
+/** The names of the ingress controller's own objects. */
 export interface Home {
   readonly namespace: string;
-  /** In front of its pods. */
+  /** The Service in front of the controller's pods. */
   readonly service: string;
-  /** With the default certificate. */
+  /** The Secret that holds the default certificate. */
   readonly secret: string;
 }
 
 export interface ViewDeps extends InformerDeps {
   readonly client: RestClient;
   readonly tls: TlsStreams;
-  /** Authors of routes write the expressions and clients the texts: matching has to take linear time. @throws SyntaxError */
+  /** Compiles a regex that matches in linear time, since both patterns and inputs are untrusted. @throws SyntaxError */
   readonly compile: (expression: string) => RegExp;
 }
 
 export interface ViewListeners {
-  /** The next plan may differ from the last. */
+  /** Called when an input of the routing plan changes. */
   changed(): void;
   endpointsChanged(service: string): void;
-  /** Called when the status changes of an object that {@linkcode ClusterView.find} knows. */
+  /** Called when the status of an Ingress or Gateway API object changes. */
   statusChanged(uid: string): void;
 }
 
@@ -42,7 +42,7 @@ export interface ClusterView {
   readonly synced: Promise<void>;
   plan(): Plan;
   slicesOf(service: string): readonly Readonly<EndpointSlice>[];
-  /** An Ingress or an object of the Gateway API. */
+  /** Finds an Ingress or a Gateway API object by UID. */
   find(uid: string): readonly [kinds.ResourceInfo, Readonly<KubeObject>] | undefined;
   /** Returns the Services that were created for Gateways, or none until the Gateways are known. */
   gatewayServices(): readonly Readonly<Service>[];
@@ -50,8 +50,10 @@ export interface ClusterView {
   stop(): void;
 }
 
-/** Watches all that routing depends on. Of the many Services and Secrets, only those that the last plan read count. */
-export function watchCluster(home: Home, tell: ViewListeners, deps: ViewDeps): ClusterView {
+/**
+ * Watches all objects that routing depends on. A Service or Secret triggers replanning only if the last plan read it.
+ */
+export function watchCluster(home: Home, listeners: ViewListeners, deps: ViewDeps): ClusterView {
   const informers = new Map<kinds.ResourceInfo, Informer<KubeObject>>();
   const routing = new Map<kinds.ResourceInfo, Informer<KubeObject>>();
   const read = new Set<string>();
@@ -69,16 +71,17 @@ export function watchCluster(home: Home, tell: ViewListeners, deps: ViewDeps): C
     return informer;
   }
   function watchRouting<T extends KubeObject>(info: kinds.ResourceInfo): Informer<T> {
-    const wishes = ({ metadata }: T) => [metadata?.uid, metadata?.generation, metadata?.annotations];
+    const specVersion = ({ metadata }: T) => [metadata?.uid, metadata?.generation, metadata?.annotations];
     const indexers = { uid: (it: T) => [it.metadata?.uid ?? ""], namespace: (it: T) => [it.metadata?.namespace ?? ""] };
     const informer = watch<T>(info, { indexers }, (object, old) => {
-      if (old !== undefined && equalJson(wishes(old), wishes(object))) tell.statusChanged(object.metadata?.uid ?? "");
-      else tell.changed();
+      if (old !== undefined && equalJson(specVersion(old), specVersion(object))) {
+        listeners.statusChanged(object.metadata?.uid ?? "");
+      } else listeners.changed();
     });
     routing.set(info, informer);
     return informer;
   }
-  const ifRead = (object: KubeObject) => void (read.has(keyOf(object)) && tell.changed());
+  const ifRead = (object: KubeObject) => void (read.has(keyOf(object)) && listeners.changed());
   const isOfGateway = ({ metadata }: Service) =>
     metadata?.namespace === home.namespace && metadata.labels?.[gatewayLabel];
 
@@ -95,7 +98,7 @@ export function watchCluster(home: Home, tell: ViewListeners, deps: ViewDeps): C
     kinds.services,
     { indexers: { ofGateway: (it) => isOfGateway(it) ? [""] : [] } },
     (it) => {
-      if (isOfGateway(it)) tell.changed();
+      if (isOfGateway(it)) listeners.changed();
       else ifRead(it);
     },
   );
@@ -103,7 +106,7 @@ export function watchCluster(home: Home, tell: ViewListeners, deps: ViewDeps): C
     kinds.endpointSlices,
     { indexers: { service: (it) => [serviceOf(it)] } },
     (it, old) => {
-      for (const service of new Set([it, old ?? it].map(serviceOf))) tell.endpointsChanged(service);
+      for (const service of new Set([it, old ?? it].map(serviceOf))) listeners.endpointsChanged(service);
     },
   );
   const knowsGateways = () => routing.values().every(({ hasSynced }) => hasSynced);
@@ -139,11 +142,11 @@ export function watchCluster(home: Home, tell: ViewListeners, deps: ViewDeps): C
     return made;
   }
 
-  /** Ingresses do not wait for kinds that the cluster lacks. */
+  /** Waits for an informer to sync, unless its Gateway API kind is not installed: that must not block Ingresses. */
   async function synced([info, informer]: [kinds.ResourceInfo, Informer<KubeObject>]): Promise<void> {
     const isMissing = info.group === api.group &&
       await deps.client.list(info, { limit: 1 }).then(() => false, isNotFound);
-    if (isMissing) void informer.synced.then(tell.changed);
+    if (isMissing) void informer.synced.then(listeners.changed);
     else await informer.synced;
   }
 

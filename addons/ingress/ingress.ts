@@ -8,22 +8,22 @@ import { HttpProxy } from "./proxy/proxy.ts";
 import { type Reporter, startReporter } from "./reporter.ts";
 
 export interface IngressConfig {
-  /** Where it listens. */
+  /** The address to listen on. */
   readonly host: string;
   readonly home: Home;
-  /** Unique among its pods. */
+  /** The leader election identity, unique per controller pod. */
   readonly identity: string;
-  /** Endpoints in 100.64.0.0/10 are of simulated pods, and left out. */
+  /** Ignores endpoints in 100.64.0.0/10, which belong to simulated pods. */
   readonly skipsSimulated: boolean;
 }
 
 export type IngressDeps = ViewDeps & Pick<Platform, "random" | "network" | "metrics">;
 
-/** The controller of Ingresses and Gateways, and their proxy. Every pod serves all of them. */
+/** Starts the Ingress and Gateway controller and its proxy. Every pod serves all routes. */
 export function startIngress({ host, home, identity, skipsSimulated }: IngressConfig, deps: IngressDeps): Component {
   const { clock, network, metrics, log } = deps;
   const due = createWorkQueue<"plan">(deps);
-  let restMs = limits.rebuildMs;
+  let replanDelayMs = limits.rebuildMs;
   let isServing = false;
   let reporter: Reporter | undefined;
   let running: { election: LeaderElection; health: Listener; planning: Promise<void> } | undefined;
@@ -35,18 +35,18 @@ export function startIngress({ host, home, identity, skipsSimulated }: IngressCo
     endpointsOf: ({ service, portName }) => endpointsOf(view.slicesOf(service), portName, mayDial),
   });
   const view = watchCluster(home, {
-    changed: () => due.addAfter("plan", restMs),
+    changed: () => due.addAfter("plan", replanDelayMs),
     endpointsChanged: (service) => proxy.backends.changed(service),
     statusChanged: (uid) => reporter?.check(uid),
   }, deps);
 
-  async function follow(): Promise<void> {
+  async function replan(): Promise<void> {
     const startedAt = clock.monotonic();
     const plan = view.plan();
-    restMs = Math.max(limits.rebuildMs, (clock.monotonic() - startedAt) * limits.rebuildRest);
+    replanDelayMs = Math.max(limits.rebuildMs, (clock.monotonic() - startedAt) * limits.rebuildRest);
     if (await proxy.serve(plan.sites)) isServing = true;
     else due.addAfter("plan", limits.listenRetryMs);
-    // After serving: whoever has seen a status may ask at once.
+    // Report only after the routes are live, because a client may connect as soon as it sees the status.
     reporter?.report(plan);
   }
 
@@ -62,10 +62,10 @@ export function startIngress({ host, home, identity, skipsSimulated }: IngressCo
   async function start(): Promise<void> {
     await view.synced;
     if (stopping !== undefined) return;
-    await follow();
+    await replan();
     running = {
       health: await network.http.serve({ address: tcpAddress(host, limits.podPorts.health), handler }),
-      planning: runWorkers(due, 1, follow, log),
+      planning: runWorkers(due, 1, replan, log),
       election: runLeaderElection({
         ...limits.election,
         namespace: home.namespace,
@@ -80,7 +80,7 @@ export function startIngress({ host, home, identity, skipsSimulated }: IngressCo
   }
 
   async function stop(): Promise<void> {
-    // Routes and endpoints are followed for as long as requests are served.
+    // Keep watching routes and endpoints until draining has finished.
     if (running !== undefined) await Promise.all([running.election.stop(), proxy.drain()]);
     view.stop();
     due.shutdown();

@@ -14,7 +14,7 @@ const className = "sauropod";
 
 export const ingressHome: Home = { namespace, service: name, secret: `${name}-default-tls` };
 
-/** In the order in which they are made. */
+/** Returns the add-on's objects in creation order. */
 export function ingressObjects(defaultCertificate: KeyPair): common.Manifest[] {
   const labels = common.labelsOf(name);
   const usersKinds = "gateways httproutes grpcroutes referencegrants";
@@ -38,7 +38,7 @@ export function ingressObjects(defaultCertificate: KeyPair): common.Manifest[] {
       ],
     }),
     common.partOfRole("view", "system:gateway-view", [rule("get list watch", group, usersKinds)]),
-    // Not Gateways: each takes an address, which no quota of its namespace counts.
+    // Gateways are excluded, because each consumes an address that no namespace quota counts.
     common.partOfRole("edit", "system:gateway-edit", [
       rule("create update patch delete deletecollection", group, "httproutes grpcroutes referencegrants"),
     ]),

@@ -16,11 +16,11 @@ import { statusWriters } from "./limits.ts";
 
 export interface Reporter {
   report(plan: Plan): void;
-  /** Somebody has written this object's status. */
+  /** Rechecks an object's status after it has changed. */
   check(uid: string): void;
 }
 
-/** All that the controller writes: statuses, events and the Gateways' Services. One pod does, while it leads. */
+/** Starts writing statuses, Events and the Gateways' Services. Only the leader runs this. */
 export function startReporter(
   view: ClusterView,
   namespace: string,
@@ -32,7 +32,7 @@ export function startReporter(
   const uids = createWorkQueue<string>(deps);
   const serviceNames = createWorkQueue<string>(deps);
   let plan = emptyPlan();
-  let told = new Set<string>();
+  let reportedWarnings = new Set<string>();
 
   async function writeStatus(uid: string): Promise<void> {
     const [change, found] = [plan.statuses.get(uid), view.find(uid)];
@@ -49,8 +49,8 @@ export function startReporter(
     if (wanted === undefined) {
       return await client.delete(services, name, namespace, { preconditions: { resourceVersion } });
     }
-    const spec = partThatIsOurs(wanted);
-    if (equalJson(spec, partThatIsOurs(present))) return;
+    const spec = managedSpecFields(wanted);
+    if (equalJson(spec, managedSpecFields(present))) return;
     await client.patch(services, { name, namespace }, "merge", { metadata: { resourceVersion }, spec });
   }
 
@@ -58,7 +58,7 @@ export function startReporter(
     void runWorkers(queue, statusWriters, async (key) => {
       if (leadership.aborted) return;
       await write(key).catch((error) => {
-        // The watch is about to bring what we did not know, and the key with it.
+        // These errors mean that the cache is stale. The pending watch event will requeue the key.
         if (!isConflict(error) && !isNotFound(error) && !isAlreadyExists(error)) throw error;
       });
     }, log);
@@ -75,14 +75,14 @@ export function startReporter(
       for (const { metadata } of view.gatewayServices()) serviceNames.add(metadata?.name ?? "");
       const warnings = new Map(plan.warnings.map((each) => [`${each.about.uid} ${each.message}`, each]));
       for (const [key, { about, reason, message }] of warnings) {
-        if (!told.has(key)) events.event(about, "Warning", reason, message);
+        if (!reportedWarnings.has(key)) events.event(about, "Warning", reason, message);
       }
-      told = new Set(warnings.keys());
+      reportedWarnings = new Set(warnings.keys());
     },
   };
 }
 
-function partThatIsOurs({ spec }: Readonly<Service>): object {
+function managedSpecFields({ spec }: Readonly<Service>): object {
   const ports = spec?.ports?.map(({ name, port, targetPort }) => ({ name, port, targetPort }));
   return { ports, loadBalancerIP: spec?.loadBalancerIP ?? null };
 }

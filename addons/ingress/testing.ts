@@ -5,7 +5,7 @@ import type { Field } from "./core/message.ts";
 import { controllerName, emptyPlan, type Plan } from "./core/plan.ts";
 import { decide, type Site } from "./core/site.ts";
 
-/** Every Service but those called `missing` is there, with port 80; no Secret is. */
+/** A lookup in which no Secret exists, and every Service not named `missing` exists with port 80. */
 export const testLookup: GatewayLookup = {
   service: (key) => key.endsWith("/missing") ? undefined : { spec: { ports: [{ port: 80 }] } },
   certificate: (key) => `Secret "${key}" not found`,
@@ -18,12 +18,12 @@ export const testLookup: GatewayLookup = {
 
 export interface IngressWishes {
   readonly host?: string;
-  /** With `=` before it, an exact one. */
+  /** The path. A leading `=` makes it an exact match. */
   readonly path?: string;
-  /** Absent: as the Ingress is called. */
+  /** The backend Service. Defaults to the Ingress's name. */
   readonly service?: string;
   readonly port?: number;
-  /** Without their prefix. */
+  /** ingress-nginx annotations, without their prefix. */
   readonly annotations?: Readonly<Record<string, string>>;
   readonly spec?: Ingress["spec"];
 }

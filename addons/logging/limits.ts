@@ -1,10 +1,10 @@
 const mebibyte = 1024 ** 2;
 
-// The store.
+// The store's default retention and size.
 
 export const retentionMs = 7 * 86_400_000;
 export const storeBytes = 1024 * mebibyte;
-/** A segment takes this part of the store's size and of its retention at most: so much goes at once. */
+/** The largest fraction of the store's size and retention in one segment, which is the unit of deletion. */
 export const segmentShare = 1 / 16;
 export const openSegmentsMax = 32;
 export const sweepMs = 60_000;
@@ -22,40 +22,40 @@ export const bulkDocumentsMax = 100_000;
 export const documentLengthMax = mebibyte;
 /** The largest request body, except for bulk requests. */
 export const requestBytesMax = mebibyte;
-/** Under way at once, of searches and of the rest. */
+/** The limit on concurrent requests, counted separately for searches and other requests. */
 export const requestsMax = 32;
 export const clausesMax = 4_096;
 export const patternLengthMax = 256;
-/** Elasticsearch's: `from + size`, how far hits are counted unasked, and buckets in an answer. */
+/** Elasticsearch's defaults for `from + size`, `track_total_hits` and buckets per response. */
 export const windowMax = 10_000;
 export const countedHits = 10_000;
 export const bucketsMax = 65_536;
-/** Buckets and distinct values that a search holds while it runs. */
+/** The maximum number of buckets and distinct values that a search keeps in memory. */
 export const heldValuesMax = 250_000;
-/** The total size of the documents in one response. */
+/** The maximum total size of the documents in one response. */
 export const answerLengthMax = 64 * mebibyte;
 export const searchesMax = 64;
 export const searchMs = 30_000;
-/** A search lets others in after this long. */
+/** A search yields to other requests after this long. */
 export const turnMs = 25;
-/** Lines that are taken from the index at once: few first, since most searches end there. */
+/** The batch sizes for reading the index. The first is small because most searches need no more. */
 export const page = { first: 256, max: 16_384 };
 
-// The collector.
+// The limits below apply to the collector.
 
 /** A longer line is cut into several. */
 export const lineLengthMax = 64 * 1024;
 /** At most this many fields are taken from a line of JSON. */
 export const lineFieldsMax = 32;
 export const batchLengthMax = 512 * 1024;
-/** Below the 3 MiB that an API server passes on. Only characters that need escapes make a batch so large. */
+/** Stays below the API server's 3 MiB body limit. Only heavily escaped text makes a batch this large. */
 export const sendBytesMax = 2 * mebibyte;
-/** How long a collector that is told to end goes on sending what it holds. */
+/** How long a stopping collector keeps sending its queued entries. */
 export const drainMs = 3_000;
 export const sendTimeoutMs = 30_000;
 export const retry = { initialMs: 200, maxMs: 5_000 };
 export const savePositionsMs = 2_000;
-/** One message of the forward protocol, also when unpacked. Fluentd's chunks in memory have 8 MiB. */
+/** The maximum size of a forward protocol message, also after decompression. Fluentd's memory chunks are 8 MiB. */
 export const forwardBytesMax = 16 * mebibyte;
 /** The limit on the unfinished messages of all connections together. */
 export const forwardHeldBytesMax = 64 * mebibyte;
@@ -63,7 +63,5 @@ export const forwardValuesMax = 2_000_000;
 export const forwardConnectionsMax = 256;
 export const forwardUnreadAcksMax = 50_000;
 export const handshakeMs = 10_000;
-/**
- * The limit on entries that wait for the output. Beyond it nothing more is read: the lines wait in their nodes' files.
- */
+/** The maximum size of the output queue. When it is full, reading pauses and lines stay in the nodes' log files. */
 export const queueLengthMax = 4 * mebibyte;

@@ -10,7 +10,7 @@ const resources = { requests: { cpu: "50m", memory: "64Mi" } };
 const dataMount = { name: "data", mountPath: logDataDirectory };
 const writing = rule("create", rightsGroup, "lines");
 
-/** In the order in which they are made. @param serving signed by itself */
+/** Returns the add-on's objects in creation order. @param serving a self-signed certificate */
 export function loggingObjects(serving: KeyPair): common.Manifest[] {
   return [...roles(), ...storeObjects(serving), ...collectorObjects()];
 }
@@ -19,8 +19,8 @@ function roles(): common.Manifest[] {
   const apiGroup = kinds.clusterRoles.group;
   const name = "system:log-store-caller";
   return [
-    // The API server would take parts of Elasticsearch's paths for names and subresources. It lets every user pass, and the
-    // store asks about what they really do.
+    // The API server would misread Elasticsearch paths as names and subresources, so it admits every authenticated user
+    // and the store authorizes each request itself.
     manifest(kinds.clusterRoles, { name }, { rules: [rule("*", logsApi.group, "*")] }),
     manifest(kinds.clusterRoleBindings, { name }, {
       roleRef: { apiGroup, kind: "ClusterRole", name },
@@ -45,7 +45,7 @@ function storeObjects(serving: KeyPair): common.Manifest[] {
   return [
     ...common.extensionAccount(name, []),
     common.tlsSecret(secret, serving),
-    // A class of its own, since the cluster may have no default one.
+    // Use a dedicated StorageClass, because the cluster may have no default.
     manifest(kinds.storageClasses, { name }, { provisioner: localProvisioner, reclaimPolicy: "Delete" }),
     manifest(kinds.persistentVolumeClaims, { name, labels }, {
       spec: { storageClassName: name, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } } },
@@ -72,7 +72,7 @@ function collectorObjects(): common.Manifest[] {
     startupProbe: { tcpSocket: { port: "forward" }, periodSeconds: 1, timeoutSeconds: 30, failureThreshold: 300 },
   }, [{ name: "data", emptyDir: {} }]);
   const template = {
-    // The collector's own log is excluded, because its complaint about a line would be another line.
+    // Exclude the collector's own log, or an error about one line would produce another line.
     metadata: { labels, annotations: { ...common.quietStartup, [excludeAnnotation]: "true" } },
     spec: { ...spec, priorityClassName: "system-node-critical", tolerations: [{ operator: "Exists" }] },
   };

@@ -1,17 +1,14 @@
 import { namespace } from "../common/manifests.ts";
 
 export const logsApi = { group: "logs.sauropod.dev", version: "v1", resource: "elasticsearch" };
-/**
- * The API group of the permissions that the store checks. It differs from the served group, in which every user may do
- * everything.
- */
+/** The API group of the permissions that the store checks. The served group cannot be used: it is open to all users. */
 export const rightsGroup = "logstore.sauropod.dev";
-/** Where the API server passes Elasticsearch's API on to the store. */
+/** The path at which the API server proxies the Elasticsearch API to the store. */
 export const logsPath = `/apis/${logsApi.group}/${logsApi.version}/${logsApi.resource}`;
 
 export const logStore = {
   name: "log-store",
-  /** The name of the Secret with the store's certificate, and the host that the certificate has to name. */
+  /** The Secret with the store's certificate, which must be valid for `host`. */
   secret: "log-store-tls",
   host: `log-store.${namespace}.svc`,
   port: 9200,
@@ -20,8 +17,8 @@ export const logStore = {
 
 export const logCollector = { name: "log-collector", port: 24224 };
 
-/** In the pods of both. */
+/** The data directory in both the store's and the collector's pods. */
 export const logDataDirectory = "/data";
 
-/** With "true" a pod's logs are not collected. Fluent Bit's, since charts already set it. */
+/** Set to "true" to exclude a pod's logs. This is Fluent Bit's annotation, which charts already set. */
 export const excludeAnnotation = "fluentbit.io/exclude";

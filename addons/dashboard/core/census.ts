@@ -2,30 +2,30 @@ import type { Node, Pod } from "../../../api/gen/types.ts";
 import { isPodReady, isPodTerminal, podRequests } from "../../../api/pods.ts";
 import { integerValue, milliValue, parseInteger, parseMilli } from "../../../api/quantity.ts";
 
-/** CPU in thousandths of a core, memory in bytes. */
+/** CPU is in millicores and memory in bytes. */
 export type Amounts = Record<"pods" | "cpu" | "memory", number>;
 
-/** A node on the map. The cell named "" has the pods that wait for one. */
+/** A node on the heat map. The cell named "" holds the unscheduled pods. */
 export interface Cell {
   readonly name: string;
-  /** Absent: there is no such Node, or the user may not see it. */
+  /** `absent` means that the Node does not exist or that the user may not read it. */
   state: "ready" | "notReady" | "cordoned" | "absent";
   allocatable: Amounts;
   readonly requested: Amounts;
   unready: number;
 }
 
-interface Share {
+interface PodUsage {
   readonly cell: Cell;
   readonly cpu: number;
   readonly memory: number;
   readonly isReady: boolean;
 }
 
-/** Sums pods by node. A change costs the same however large the cluster is; of a pod four values are kept. */
+/** Sums pod requests per node. Each update takes constant time, and only four values are stored per pod. */
 export class Census {
   readonly #cells = new Map<string, Cell>();
-  readonly #shares = new Map<string, Share>();
+  readonly #shares = new Map<string, PodUsage>();
   readonly #changed = new Set<Cell>();
 
   node({ metadata, spec, status }: Node, isGone: boolean): void {
@@ -63,7 +63,7 @@ export class Census {
     this.#shares.clear();
   }
 
-  /** The cells that changed since the last call. An empty one is told once, and forgotten. */
+  /** Returns the cells that changed since the last call. An empty cell is returned once and then dropped. */
   takeChanged(): Cell[] {
     const changed = [...this.#changed];
     this.#changed.clear();
@@ -73,12 +73,12 @@ export class Census {
 
   #cell(name: string): Cell {
     const cell: Cell = this.#cells.get(name) ??
-      { name, state: "absent", allocatable: nothing(), requested: nothing(), unready: 0 };
+      { name, state: "absent", allocatable: zeroAmounts(), requested: zeroAmounts(), unready: 0 };
     this.#cells.set(name, cell);
     return cell;
   }
 
-  #count({ cell, cpu, memory, isReady }: Share, sign: 1 | -1): void {
+  #count({ cell, cpu, memory, isReady }: PodUsage, sign: 1 | -1): void {
     cell.requested.pods += sign;
     cell.requested.cpu += sign * cpu;
     cell.requested.memory += sign * memory;
@@ -91,6 +91,6 @@ export function isEmpty({ state, requested }: Cell): boolean {
   return state === "absent" && requested.pods === 0;
 }
 
-function nothing(): Amounts {
+function zeroAmounts(): Amounts {
   return { pods: 0, cpu: 0, memory: 0 };
 }

@@ -1,6 +1,6 @@
 import { dig, equalJson, isRecord, type Json, record } from "../../../api/json_value.ts";
 
-/** An object without what the cluster keeps changing by itself, which would make every edit a conflict. */
+/** Strips the fields that the cluster updates by itself, which would otherwise make every edit conflict. */
 export function editable(object: unknown): Json {
   const { status: _status, ...rest } = record(object);
   const { managedFields: _fields, resourceVersion: _version, generation: _count, ...metadata } = record(rest.metadata);
@@ -8,8 +8,8 @@ export function editable(object: unknown): Json {
 }
 
 /**
- * Builds the object that replaces exactly `current`. It keeps the status, which a kind without that subresource would
- * lose.
+ * Builds an update conditional on the resourceVersion of `current`. It includes the status, which a kind without a
+ * status subresource would otherwise lose.
  */
 export function replacement(edited: unknown, current: Json): Json {
   const { metadata, ...rest } = record(edited);
@@ -23,7 +23,7 @@ export interface Versions {
   readonly theirs: unknown;
 }
 
-/** Both sides' changes. Where they clash mine stays, and the path is named. A list is one value. */
+/** Performs a three-way merge. On a conflict `mine` wins and the path is reported. Lists are atomic. */
 export function rebase(versions: Versions): { value: unknown; clashes: string[] } {
   const clashes: string[] = [];
   function merge({ base, mine, theirs }: Versions, path: readonly string[]): unknown {

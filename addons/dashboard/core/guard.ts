@@ -6,16 +6,16 @@ export interface Provenance {
 }
 
 /**
- * Why a request is refused; null: it is not.
- * @param isLocal the server holds a kubeconfig's credentials. A site that points its own name at 127.0.0.1 is its own
- * origin there, so the name counts too. The port does not: `ssh -L` changes it
+ * Returns the reason to reject a request, or null if it is allowed.
+ * @param isLocal whether the server uses kubeconfig credentials. The host name is then checked too, to stop DNS
+ * rebinding. The port is ignored because `ssh -L` changes it.
  */
 export function refusal({ host, origin }: Provenance, isLocal: boolean): string | null {
   if (isLocal && !/^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/.test(host)) {
     return "The dashboard answers only as 127.0.0.1 or localhost";
   }
-  const isOwn = origin === null || origin === `http://${host}` || origin === `https://${host}`;
-  return isOwn ? null : "The dashboard answers only its own page";
+  const isSameOrigin = origin === null || origin === `http://${host}` || origin === `https://${host}`;
+  return isSameOrigin ? null : "The dashboard answers only its own page";
 }
 
 /**

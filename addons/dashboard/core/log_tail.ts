@@ -1,6 +1,6 @@
 import { logCharsMax, logLinesMax } from "../limits.ts";
 
-/** The end of a log after `more` has come, within bounds whatever a container writes. */
+/** Appends `more` to a log and truncates the start to stay within the line and character limits. */
 export function logTail(before: string, more: string): string {
   const all = (before + more).slice(-logCharsMax);
   let start = all.length - 1;
@@ -11,7 +11,7 @@ export function logTail(before: string, more: string): string {
   return all.slice(start + 1);
 }
 
-/** Without the sequences that colour a terminal or move its cursor. */
+/** Strips ANSI colour and cursor escape sequences. */
 export function plainText(log: string): string {
   // deno-lint-ignore no-control-regex -- they begin with ESC
   return log.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, "");

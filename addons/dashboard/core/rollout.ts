@@ -2,7 +2,7 @@ import { dig, items, record, text } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isControlledBy } from "../../../api/pods.ts";
 
-/** A line of `kubectl rollout history`, and the patch that returns to it. */
+/** An entry of `kubectl rollout history`, with the patch that rolls back to it. */
 export interface Rollout {
   readonly revision: number;
   readonly created: string;
@@ -11,7 +11,10 @@ export interface Rollout {
   readonly patch: readonly object[];
 }
 
-/** The newest first. @param records ReplicaSets for a Deployment, else ControllerRevisions; others' are left out */
+/**
+ * Returns the owner's rollouts, newest first.
+ * @param records ReplicaSets for a Deployment, otherwise ControllerRevisions; those of other owners are ignored
+ */
 export function rolloutsOf(ownerUid: string, records: readonly KubeObject[]): Rollout[] {
   return records.filter(({ metadata }) => isControlledBy(metadata, ownerUid)).map((each) => {
     const { annotations = {}, creationTimestamp } = each.metadata ?? {};

@@ -1,4 +1,4 @@
-/** Reads every node and pod beside the page's thread, and tells it the cells that changed. */
+/** Starts the web worker that watches all nodes and pods and posts the changed cells to the page. */
 import type { Node, Pod } from "../../../api/gen/types.ts";
 import { type Cell, Census } from "../core/census.ts";
 import { session } from "./data/api.ts";
@@ -13,7 +13,7 @@ export interface CensusOrder {
 
 export interface CensusNews {
   readonly cells: readonly Cell[];
-  /** Null: still loading; "": all is well. */
+  /** The error for each resource: null while loading, "" if there is none. */
   readonly errors: Record<"nodes" | "pods", string | null>;
   /** The number of pod changes in the last second. */
   readonly changesPerSecond: number;
@@ -25,11 +25,11 @@ onmessage = ({ data: { namespace, at, ...order } }: MessageEvent<CensusOrder>) =
   session.id = order.session;
   const census = new Census();
   const errors: CensusNews["errors"] = { nodes: null, pods: null };
-  // The page ends the whole worker.
+  // This signal never aborts, because the page terminates the whole worker.
   const { signal } = new AbortController();
   let [changes, changesPerSecond, countedAt, told] = [0, 0, performance.now(), ""];
 
-  function tell(): void {
+  function postChanges(): void {
     const [cells, rest] = [census.takeChanged(), { errors, changesPerSecond }];
     if (cells.length > 0 || told !== JSON.stringify(rest)) postMessage({ cells, ...rest } satisfies CensusNews);
     told = JSON.stringify(rest);
@@ -51,7 +51,7 @@ onmessage = ({ data: { namespace, at, ...order } }: MessageEvent<CensusOrder>) =
     },
     settled: (error) => errors.pods = error,
   }, signal);
-  setInterval(tell, newsMs);
+  setInterval(postChanges, newsMs);
   setInterval(() => {
     const now = performance.now();
     [changesPerSecond, changes, countedAt] = [changes * 1000 / (now - countedAt), 0, now];

@@ -14,7 +14,7 @@ function keyInAddress(): string | undefined {
   return /^#key=(.*)/.exec(location.hash)?.[1];
 }
 
-// A link that is pasted into an open tab changes the fragment alone.
+// Pasting a sign-in link into an open tab changes only the fragment, so force a reload.
 addEventListener("hashchange", () => keyInAddress() === undefined || location.reload());
 
 const key = keyInAddress();

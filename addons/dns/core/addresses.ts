@@ -7,12 +7,12 @@ export function addressBytes(text: string): Uint8Array | null {
   return ip === undefined ? null : ipBytes(ip);
 }
 
-/** Equal for all ways to write one address. */
+/** Returns a canonical key that is the same for all notations of an address. */
 export function addressKey(text: string): string {
   return addressBytes(text)?.join(".") ?? text;
 }
 
-/** The address that a name below `in-addr.arpa` or `ip6.arpa` asks for, as {@linkcode addressKey} has it. */
+/** Converts a name under `in-addr.arpa` or `ip6.arpa` to its {@linkcode addressKey}, or null if it is malformed. */
 export function reverseKey(name: Name): string | null {
   const [family, arpa] = name.slice(-2).map((label) => label.toLowerCase());
   const labels = name.slice(0, -2).toReversed();
@@ -24,7 +24,7 @@ export function reverseKey(name: Name): string | null {
   return Array.from({ length: 16 }, (_, i) => parseInt(`${labels[2 * i]}${labels[2 * i + 1]}`, 16)).join(".");
 }
 
-/** The name that `address` is asked for by; null: it is no address. */
+/** Returns the reverse lookup name of `address`, or null if it is not an IP address. */
 export function reverseName(address: string): Name | null {
   const bytes = addressBytes(address);
   if (bytes === null) return null;

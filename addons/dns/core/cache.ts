@@ -2,7 +2,7 @@ import { type Message, type Question, rcodes, recordTypes, type ResourceRecord }
 import { type Name, nameKey, withinZone } from "./names.ts";
 import type { CacheLimits, CacheSettings } from "./settings.ts";
 
-interface Kept {
+interface CacheEntry {
   readonly message: Message;
   readonly bytes: number;
   readonly storedAt: number;
@@ -13,12 +13,12 @@ export interface CacheBounds {
   readonly maxBytes: number;
 }
 
-/** Answers of other servers, for as long as they allow. Times are milliseconds that the caller counts. */
+/** Caches upstream responses until their TTL expires. The caller supplies all times, in milliseconds. */
 export class AnswerCache {
   readonly #settings: CacheSettings;
   readonly #maxBytes: number;
-  /** In the order of their last use. */
-  readonly #kept = { success: new Map<string, Kept>(), denial: new Map<string, Kept>() };
+  /** Both maps are in LRU order. */
+  readonly #kept = { success: new Map<string, CacheEntry>(), denial: new Map<string, CacheEntry>() };
   #bytes = 0;
 
   constructor(settings: CacheSettings, { maxBytes }: CacheBounds) {
@@ -30,22 +30,22 @@ export class AnswerCache {
     return this.#kept.success.size + this.#kept.denial.size;
   }
 
-  /** @param stale also one that is over, if the settings allow it: when nobody answers */
+  /** @param stale also return an expired entry, if the settings allow it; used when no upstream responds */
   get(question: Question, { now, dnssecOk, stale = false }: { now: number; dnssecOk: boolean; stale?: boolean }) {
     const key = keyOf(question, dnssecOk);
     for (const kept of [this.#kept.success, this.#kept.denial]) {
       const found = kept.get(key);
       if (found === undefined) continue;
-      const isOver = now >= found.expiresAt;
-      if (isOver && !(stale && now < found.expiresAt + this.#settings.staleSeconds * 1000)) continue;
+      const isExpired = now >= found.expiresAt;
+      if (isExpired && !(stale && now < found.expiresAt + this.#settings.staleSeconds * 1000)) continue;
       kept.delete(key);
       kept.set(key, found);
-      return aged(found.message, isOver ? null : Math.floor((now - found.storedAt) / 1000));
+      return withReducedTtls(found.message, isExpired ? null : Math.floor((now - found.storedAt) / 1000));
     }
     return null;
   }
 
-  /** @param bytes of the message on the wire */
+  /** @param bytes the message's encoded size */
   put(
     question: Question,
     message: Message,
@@ -72,7 +72,7 @@ export class AnswerCache {
     }
   }
 
-  #drop(kept: Map<string, Kept>, key: string | undefined): void {
+  #drop(kept: Map<string, CacheEntry>, key: string | undefined): void {
     if (key === undefined) return;
     this.#bytes -= kept.get(key)?.bytes ?? 0;
     kept.delete(key);
@@ -87,7 +87,7 @@ function isWithin(name: Name, zones: readonly Name[]): boolean {
   return zones.some((zone) => withinZone(name, zone) !== null);
 }
 
-/** RFC 2308 section 5: what is not there is kept for as long as its zone's SOA says. */
+/** Returns the cache lifetime in seconds. Negative responses take it from the SOA record (RFC 2308 section 5). */
 function lifetime(message: Message, isSuccess: boolean, { minSeconds, maxSeconds }: CacheLimits): number {
   const soa = message.authorities.find(({ type }) => type === recordTypes.SOA);
   if (!isSuccess && soa === undefined) return 0;
@@ -99,8 +99,8 @@ function lifetime(message: Message, isSuccess: boolean, { minSeconds, maxSeconds
   return Math.min(maxSeconds, Math.max(minSeconds, Math.min(...ttls)));
 }
 
-/** @param seconds since it came; null: it is over, and the client is to ask again soon */
-function aged(message: Message, seconds: number | null): Message {
+/** Reduces the TTLs by the message's age. @param seconds the age, or null for a stale entry, which gets TTL 0 */
+function withReducedTtls(message: Message, seconds: number | null): Message {
   const age = (records: readonly ResourceRecord[]) =>
     records.map((record) => ({
       ...record,

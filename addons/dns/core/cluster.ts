@@ -16,27 +16,27 @@ import {
 } from "./records.ts";
 
 export interface ClusterOptions {
-  /** `pods` of the Corefile: whether `10-1-2-3.NAMESPACE.pod` has an address. */
+  /** The Corefile's `pods` option, which controls whether `10-1-2-3.NAMESPACE.pod` resolves. */
   readonly pods: "disabled" | "insecure" | "verified";
   readonly ttlSeconds: number;
-  /** Endpoints without a hostname are called as their pods are. */
+  /** Endpoints without a hostname use their pod's name. */
   readonly endpointPodNames: boolean;
-  /** Services whose endpoints are all away have no name, so that a search goes on. */
+  /** Services without ready endpoints get NXDOMAIN, so that the client tries its next search domain. */
   readonly ignoreEmptyServices: boolean;
-  /** Where this server is: what the zone's NS record leads to. */
+  /** This server's address, which the zone's NS record resolves to. */
   readonly ownAddress: string;
-  /** The zone is that of imported Services (KEP-1645), whose endpoints are called `HOST.CLUSTER`. */
+  /** The zone serves imported Services (KEP-1645), whose endpoints are named `HOST.CLUSTER`. */
   readonly isClusterSet?: boolean;
 }
 
 export type LookupResult =
-  /** The name is there; no answers: not with records of this type. */
+  /** The name exists. Empty `answers` means that it has no records of the requested type. */
   | {
     readonly kind: "found";
     readonly answers: readonly ResourceRecord[];
     readonly additionals: readonly ResourceRecord[];
   }
-  /** The name is another's, which is to be asked for in turn. */
+  /** The name is a CNAME, and the caller must resolve `target`. */
   | { readonly kind: "alias"; readonly alias: ResourceRecord; readonly target: Name }
   | { readonly kind: "nameError" };
 
@@ -50,8 +50,8 @@ function found(answers: readonly (ResourceRecord | null)[], additionals: readonl
 }
 
 /**
- * Answers a question about a name in the cluster's domain, as Kubernetes's DNS specification says.
- * @param own what of the name stands before `zone`
+ * Resolves a name in the cluster domain according to the Kubernetes DNS specification.
+ * @param own the labels of the name that precede `zone`
  */
 export function answerCluster(
   question: Question,
@@ -89,7 +89,7 @@ export function answerCluster(
   return isThere ? found([addressOf(address)]) : nameError;
 }
 
-/** `10-1-2-3`, and IPv6 addresses with dashes for their colons. */
+/** Parses a label such as `10-1-2-3`. In IPv6 addresses, dashes replace the colons. */
 function podAddress(label: string): string | null {
   const address = /^\d+-\d+-\d+-\d+$/.test(label) ? label.replaceAll("-", ".") : label.replaceAll("-", ":");
   return addressBytes(address) === null ? null : address;
@@ -101,7 +101,7 @@ function ofType(type: number, record: ResourceRecord | null): ResourceRecord | n
 
 interface ServiceName {
   readonly namespace: string;
-  /** The service's name, and what stands before it, from the right. */
+  /** The Service name followed by the labels that precede it, from right to left. */
   readonly rest: readonly string[];
   readonly zone: Name;
 }
@@ -139,17 +139,17 @@ function answerService(
   if (isHostName) {
     const named = endpoints.filter((each) => before.every((label, i) => hostOf(each).at(-1 - i) === label));
     if (named.length === 0) return nameError;
-    // `CLUSTER.SERVICE` has names below it, and no record.
+    // `CLUSTER.SERVICE` is an empty non-terminal: it has subdomains but no records.
     if (options.isClusterSet && second === undefined) return noData;
     return type === recordTypes.SRV
       ? targets(question, endpointTargets(named, nameOf, null), options)
       : found(named.map(({ address }) => ofType(type, addressRecord(asked, address, ttlSeconds))));
   }
-  // `_http._tcp.web`: from the right the protocol is the first. `_tcp.web` is there if something is below it.
+  // In `_http._tcp.web` the protocol is the first label from the right. `_tcp.web` exists if a TCP port matches.
   const wanted = before.length === 0 ? null : { protocol: first, port: second ?? null };
   const all = isHeadless
     ? endpointTargets(endpoints, nameOf, wanted)
-    : (service.spec?.ports ?? []).filter((port) => isWanted(port, wanted)).flatMap(({ port }) =>
+    : (service.spec?.ports ?? []).filter((port) => matchesPort(port, wanted)).flatMap(({ port }) =>
       port === undefined ? [] : [{ port, target: serviceName, addresses }]
     );
   if (wanted !== null && all.length === 0) return nameError;
@@ -159,14 +159,14 @@ function answerService(
   return found(own.map((address) => ofType(type, addressRecord(asked, address, ttlSeconds))));
 }
 
-interface Wanted {
-  /** With the underscore. */
+interface PortQuery {
+  /** The protocol label, including its leading underscore. */
   readonly protocol: string;
   readonly port: string | null;
 }
 
-/** Ports without a name have no record of their own. */
-function isWanted(port: { readonly name?: string; readonly protocol?: string }, wanted: Wanted | null): boolean {
+/** Returns whether a port matches the SRV query. Unnamed ports have no SRV name of their own. */
+function matchesPort(port: { readonly name?: string; readonly protocol?: string }, wanted: PortQuery | null): boolean {
   if (wanted === null) return true;
   const { name = "", protocol = "TCP" } = port;
   if (name === "" || wanted.protocol !== `_${protocol.toLowerCase()}`) return false;
@@ -180,10 +180,10 @@ interface Target extends Omit<ServiceTarget, "weight"> {
 function endpointTargets(
   endpoints: readonly Endpoint[],
   nameOf: (endpoint: Endpoint) => Name,
-  wanted: Wanted | null,
+  wanted: PortQuery | null,
 ): Target[] {
   return endpoints.flatMap((endpoint) =>
-    endpoint.ports.filter((port) => isWanted(port, wanted)).flatMap(({ port }) =>
+    endpoint.ports.filter((port) => matchesPort(port, wanted)).flatMap(({ port }) =>
       port === undefined ? [] : [{ port, target: nameOf(endpoint), addresses: [endpoint.address] }]
     )
   );
@@ -205,7 +205,7 @@ function targets({ name }: Question, all: readonly Target[], { ttlSeconds }: Clu
   return found([...records.values()], [...glue.values()]);
 }
 
-/** In the order of the Service; [] before it has one. */
+/** Returns the Service's ClusterIPs in order, or [] if it has none. */
 export function clusterAddresses({ spec }: Readonly<Service>): readonly string[] {
   const all = spec?.clusterIPs ?? (spec?.clusterIP === undefined ? [] : [spec.clusterIP]);
   return all.filter((address) => address !== "None" && address !== "");

@@ -12,7 +12,7 @@ import type { ClusterSettings, Fallthrough, HostsSettings, ServerBlock, Settings
 const known =
   "errors, log, health, ready, kubernetes, prometheus, forward, cache, loop, reload, loadbalance, hosts, rewrite";
 
-/** @throws {CorefileError} that names what cannot be served, and where it stands */
+/** @throws {CorefileError} with the line and the unsupported or invalid directive */
 export function readCorefile(text: string): Settings {
   if (text.length > limits.maxCorefileBytes) {
     throw new CorefileError(1, `the file has more than ${limits.maxCorefileBytes} characters`);
@@ -67,7 +67,7 @@ function readBlock({ keys, directives, line }: Block, settings: Mutable<Omit<Set
         break;
       case "health":
         settings.healthPort = readPort(directive, 8080);
-        for (const option of directive.block) settings.lameduckMs = readDuration(only(option, "lameduck"));
+        for (const option of directive.block) settings.lameduckMs = readDuration(requireOption(option, "lameduck"));
         break;
       case "ready":
         settings.readyPort = readPort(directive, 8181);
@@ -76,7 +76,8 @@ function readBlock({ keys, directives, line }: Block, settings: Mutable<Omit<Set
         settings.metricsPort = readPort(directive, 9153);
         break;
       case "reload":
-        if (directive.args.length > 0) readDuration({ ...directive, args: directive.args.slice(0, 1) }); // heard of at once
+        // Changes are watched, so the interval is unused.
+        if (directive.args.length > 0) readDuration({ ...directive, args: directive.args.slice(0, 1) });
         settings.reload = true;
         break;
       case "kubernetes":
@@ -101,7 +102,7 @@ function readBlock({ keys, directives, line }: Block, settings: Mutable<Omit<Set
   return zones.map((zone) => ({ ...block, zone }));
 }
 
-/** `.:53`, `dns://example.org`. */
+/** Parses a server block key such as `.:53` or `dns://example.org`. */
 function readKey(key: string, line: number): Name {
   const [, scheme, zone = "", port = "53"] = /^(?:([a-z]+):\/\/)?([^:/]*)(?::(\d+))?$/.exec(key) ?? [];
   if ((scheme ?? "dns") !== "dns") throw new CorefileError(line, `"${key}": only plain DNS is served, not ${scheme}`);
@@ -109,8 +110,8 @@ function readKey(key: string, line: number): Name {
   return readZone(zone, line, key);
 }
 
-/** The option, if it is the one that may be there. */
-function only(option: Directive, name: string): Directive {
+/** Returns the option if it is called `name`, and throws otherwise. */
+function requireOption(option: Directive, name: string): Directive {
   if (option.name === name) return option;
   throw new CorefileError(option.line, `"${option.name}" is unknown here: what may be said is ${name}`);
 }
@@ -190,7 +191,7 @@ function readHosts({ args, block, line }: Directive, own: readonly Name[]): Host
     if (option.name === "ttl") hosts.ttlSeconds = readNumber(option.args[0], option, 65_535);
     else if (option.name === "no_reverse") hosts.reverse = false;
     else if (option.name === "fallthrough") hosts.fallthrough = readFallthrough(option);
-    else if (option.name === "reload") readDuration(option); // read with the Corefile
+    else if (option.name === "reload") readDuration(option); // Hosts are reloaded with the Corefile.
     else if (addressBytes(option.name) !== null) lines.push([option.name, ...option.args].join(" "));
     else throw new CorefileError(option.line, `"${option.name}" is no address, and no option of hosts`);
   }

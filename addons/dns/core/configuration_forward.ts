@@ -4,7 +4,7 @@ import { CorefileError, type Directive } from "./corefile.ts";
 import { readDuration, readNumber, readZone } from "./directive_values.ts";
 import type { ForwardSettings, ForwardTarget } from "./settings.ts";
 
-/** `forward FROM TO... { OPTIONS }` */
+/** Parses `forward FROM TO... { OPTIONS }`. */
 export function readForward({ args, block, line }: Directive): ForwardSettings {
   const [from, ...to] = args;
   if (from === undefined || to.length === 0) {
@@ -28,7 +28,7 @@ export function readForward({ args, block, line }: Directive): ForwardSettings {
       case "force_tcp":
         forward.forceTcp = true;
         break;
-      case "prefer_udp": // always
+      case "prefer_udp": // UDP is always preferred.
         break;
       case "policy":
         if (first !== "random" && first !== "round_robin" && first !== "sequential") {
@@ -39,7 +39,7 @@ export function readForward({ args, block, line }: Directive): ForwardSettings {
       case "max_concurrent":
         forward.maxConcurrent = Math.min(readNumber(first, option, 1_000_000), limits.maxForwards);
         break;
-      // Servers are judged by the questions that they get, and no connection is kept.
+      // These are validated but ignored: health is inferred from real queries, and connections are not reused.
       case "health_check":
       case "expire":
         readDuration({ ...option, args: option.args.slice(0, 1) });
@@ -54,7 +54,7 @@ export function readForward({ args, block, line }: Directive): ForwardSettings {
   return forward;
 }
 
-/** An address with or without a port, or a resolv.conf. */
+/** Parses an upstream: an IP address with an optional port, or the path of a resolv.conf. */
 function readTarget(text: string, line: number): ForwardTarget {
   if (text.startsWith("/")) return { kind: "file", path: text };
   const plain = text.replace(/^dns:\/\//, "");

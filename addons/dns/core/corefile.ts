@@ -1,15 +1,15 @@
-/** The syntax of Corefiles, and no meaning: words, lines and braces. */
+/** A Corefile directive as parsed from words, lines and braces, without interpretation. */
 
 export interface Directive {
   readonly name: string;
   readonly args: readonly string[];
   readonly block: readonly Directive[];
-  /** From 1. */
+  /** The 1-based line number. */
   readonly line: number;
 }
 
 export interface Block {
-  /** As written: `.:53`, `example.org`. */
+  /** The block's keys as written, such as `.:53` or `example.org`. */
   readonly keys: readonly string[];
   readonly directives: readonly Directive[];
   readonly line: number;
@@ -48,7 +48,7 @@ export function parseCorefile(text: string): Block[] {
 
 const maxDepth = 3;
 
-/** Up to the brace that ends the block. */
+/** Parses directives up to the block's closing brace. */
 function readBlock(lines: readonly Line[], from: number, depth: number): { directives: Directive[]; next: number } {
   const directives: Directive[] = [];
   for (let at = from;;) {
@@ -81,7 +81,7 @@ function linesOf(text: string): Line[] {
   });
 }
 
-/** Words may be quoted; a # that begins one begins a comment. */
+/** Splits a line into words, which may be quoted. A `#` at the start of a word begins a comment. */
 function wordsOf(line: string, number: number): string[] {
   const words: string[] = [];
   let rest = line.trimStart();

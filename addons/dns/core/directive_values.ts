@@ -4,7 +4,7 @@ import { type Name, parseName } from "./names.ts";
 
 /** These functions parse the arguments of directives and options. All throw {@linkcode CorefileError}. */
 
-/** @param text as the user wrote it, for the message */
+/** @param text the original text, for the error message */
 export function readZone(zone: string, line: number, text = zone): Name {
   const name = parseName(zone);
   if (name === null) throw new CorefileError(line, `"${text}" is no zone: write a domain, or . for all`);
@@ -15,7 +15,7 @@ export function readZones(args: readonly string[], line: number, otherwise: read
   return args.length === 0 ? otherwise : args.map((zone) => readZone(zone, line));
 }
 
-/** `5s`; a number alone is seconds. */
+/** Parses a duration such as `5s` into milliseconds. A bare number means seconds. */
 export function readDuration({ name, args, line }: Directive): number {
   const text = args[0] ?? "";
   if (args.length === 1 && /^\d+$/.test(text)) return Number(text) * 1000;

@@ -2,14 +2,14 @@ import type { EndpointSlice } from "../../../api/gen/types.ts";
 import { sourceClusterLabel } from "../../../api/multicluster.ts";
 import { addressKey } from "./addresses.ts";
 
-/** One address behind a Service that is ready. */
+/** A ready endpoint address of a Service. */
 export interface Endpoint {
   /** The DNS label that precedes the Service's name. */
   readonly name: string;
   /** The cluster that it was imported from, or "". */
   readonly cluster: string;
   readonly address: string;
-  /** Equal for all notations of the address. */
+  /** The canonical form of the address. */
   readonly key: string;
   readonly ports: readonly { readonly name?: string; readonly port?: number; readonly protocol?: string }[];
 }
@@ -17,9 +17,8 @@ export interface Endpoint {
 const maxLabel = 63;
 
 /**
- * Returns the ready endpoints. The controller marks all endpoints of a Service with `publishNotReadyAddresses` as
- * ready.
- * @param byPodName what has no hostname is called as its pod, not by its address
+ * Returns the ready endpoints. With `publishNotReadyAddresses`, the controller marks all endpoints as ready.
+ * @param byPodName name endpoints that have no hostname after their pod instead of their address
  */
 export function endpointsOf(slices: readonly Readonly<EndpointSlice>[], byPodName: boolean): Endpoint[] {
   return slices.flatMap(({ metadata, endpoints = [], ports }) =>

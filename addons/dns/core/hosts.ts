@@ -3,13 +3,13 @@ import { type Question, recordTypes, type ResourceRecord } from "./message.ts";
 import { type Name, nameKey, parseName } from "./names.ts";
 import { addressRecord, pointerRecord } from "./records.ts";
 
-/** Lines of a hosts file, ready to be asked. */
+/** A hosts file, indexed by name and by address. */
 export interface HostsTable {
   readonly addresses: ReadonlyMap<string, readonly string[]>;
   readonly names: ReadonlyMap<string, readonly Name[]>;
 }
 
-/** Lines that name no address, or no host, are passed over, as everywhere. */
+/** Parses hosts file lines, skipping those without a valid address or host name. */
 export function readHostsTable(lines: readonly string[]): HostsTable {
   const addresses = new Map<string, string[]>();
   const names = new Map<string, Name[]>();
@@ -25,7 +25,7 @@ export function readHostsTable(lines: readonly string[]): HostsTable {
   return { addresses, names };
 }
 
-/** Null: the name is not there. */
+/** Returns the matching records, or null if the name is not in the table. */
 export function answerHosts(
   { name, type }: Question,
   table: HostsTable,

@@ -1,6 +1,6 @@
 import type { Name } from "./names.ts";
 
-/** DNS messages as RFC 1035 has them, with EDNS0 (RFC 6891). */
+/** A DNS message (RFC 1035) with EDNS0 (RFC 6891). */
 export interface Message {
   readonly id: number;
   readonly isResponse: boolean;
@@ -11,12 +11,12 @@ export interface Message {
   readonly recursionAvailable: boolean;
   readonly authenticData: boolean;
   readonly checkingDisabled: boolean;
-  /** With EDNS0 12 bits. */
+  /** The response code, which EDNS0 extends to 12 bits. */
   readonly rcode: number;
   readonly questions: readonly Question[];
   readonly answers: readonly ResourceRecord[];
   readonly authorities: readonly ResourceRecord[];
-  /** Without the OPT record, which is `edns`. */
+  /** The additional records except OPT, which is in `edns`. */
   readonly additionals: readonly ResourceRecord[];
   readonly edns: Edns | null;
 }
@@ -32,12 +32,12 @@ export interface ResourceRecord {
   readonly type: number;
   readonly class: number;
   readonly ttlSeconds: number;
-  /** Bytes, and between them the names that may be compressed on the wire. */
+  /** The RDATA as raw bytes and names. Names are separate because they may be compressed on the wire. */
   readonly data: readonly (Uint8Array | Name)[];
 }
 
 export interface Edns {
-  /** The longest datagram that the sender takes. */
+  /** The largest UDP payload that the sender accepts. */
   readonly udpBytes: number;
   readonly version: number;
   readonly dnssecOk: boolean;

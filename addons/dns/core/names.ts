@@ -1,14 +1,14 @@
 /**
- * A domain name: its labels without the root's, each a string of one character a byte. `www.example.org` is
- * `["www", "example", "org"]`, the root is `[]`.
+ * A domain name as a list of labels, without the root label and with one character per byte. `www.example.org` is
+ * `["www", "example", "org"]`, and the root is `[]`.
  */
 export type Name = readonly string[];
 
 export const maxLabelBytes = 63;
-/** With the length of each label, and the root's. */
+/** The limit includes each label's length byte and the root label. */
 export const maxNameBytes = 255;
 
-/** Bytes that a name takes when nothing of it is left out. */
+/** Returns the encoded size of a name without compression. */
 export function nameBytes(name: Name): number {
   return name.reduce((sum, label) => sum + 1 + label.length, 1);
 }
@@ -22,7 +22,7 @@ export function parseName(text: string): Name | null {
   return isValid && nameBytes(name) <= maxNameBytes ? name : null;
 }
 
-/** As in zone files: `www.example.org.`; what is no plain character is escaped (RFC 1035 section 5.1). */
+/** Formats a name as in zone files (`www.example.org.`), escaping special characters (RFC 1035 section 5.1). */
 export function nameText(name: Name): string {
   return `${name.map(labelText).join(".")}.`;
 }
@@ -35,7 +35,7 @@ function labelText(label: string): string {
   });
 }
 
-/** Equal for names that differ in case only. */
+/** Returns a case-insensitive key for a name. */
 export function nameKey(name: Name): string {
   return nameText(name).toLowerCase();
 }
@@ -44,7 +44,7 @@ export function lowerCase(name: Name): Name {
   return name.map(lowerLabel);
 }
 
-/** ASCII's letters alone (RFC 4343). */
+/** Lowercases only ASCII letters (RFC 4343). */
 export function lowerLabel(label: string): string {
   return label === label.toLowerCase() ? label : label.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }

@@ -1,7 +1,7 @@
 import { recordTypes, type ResourceRecord, typeText } from "./message.ts";
 import { nameText } from "./names.ts";
 
-/** As dig shows it: `web.default.svc.cluster.local. 5 IN A 10.64.240.20`. */
+/** Formats a record as dig does: `web.default.svc.cluster.local. 5 IN A 10.64.240.20`. */
 export function recordText(record: ResourceRecord): string {
   return `${nameText(record.name)} ${record.ttlSeconds} IN ${typeText(record.type)} ${dataText(record)}`;
 }

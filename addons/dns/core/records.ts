@@ -2,7 +2,7 @@ import { addressBytes } from "./addresses.ts";
 import { internet, recordTypes, type ResourceRecord } from "./message.ts";
 import type { Name } from "./names.ts";
 
-/** Records made of what people know of them. */
+/** Constructors for resource records. */
 
 function record(name: Name, type: number, ttlSeconds: number, data: ResourceRecord["data"]): ResourceRecord {
   return { name, type, class: internet, ttlSeconds, data };
@@ -12,7 +12,7 @@ function numbers(...values: readonly number[]): Uint8Array {
   return Uint8Array.from(values.flatMap((value) => [value >> 8 & 255, value & 255]));
 }
 
-/** A or AAAA; null: `address` is none. */
+/** Returns an A or AAAA record, or null if `address` is not an IP address. */
 export function addressRecord(name: Name, address: string, ttlSeconds: number): ResourceRecord | null {
   const bytes = addressBytes(address);
   if (bytes === null) return null;
@@ -39,7 +39,7 @@ export function textRecord(name: Name, text: string, ttlSeconds: number): Resour
 export interface ServiceTarget {
   readonly port: number;
   readonly target: Name;
-  /** Among those of one answer. */
+  /** The SRV weight, relative to the other targets in the response. */
   readonly weight: number;
 }
 
@@ -47,7 +47,7 @@ export function serviceRecord(name: Name, { port, target, weight }: ServiceTarge
   return record(name, recordTypes.SRV, ttlSeconds, [numbers(0, weight, port), target]);
 }
 
-/** @param ttlSeconds also how long others may remember that a name is not there (RFC 2308) */
+/** Builds an SOA record. @param ttlSeconds also used as the negative caching TTL (RFC 2308) */
 export function authorityRecord(zone: Name, serial: number, ttlSeconds: number): ResourceRecord {
   const times = [serial, 7200, 1800, 86_400, ttlSeconds];
   const bytes = numbers(...times.flatMap((value) => [value >>> 16, value & 0xffff]));

@@ -1,21 +1,21 @@
 import { maxKeptReplies, plainUdpBytes } from "../limits.ts";
 import { type Message, recordTypes } from "./message.ts";
 
-/** A reply as it was sent, and whatever its sender wants to know of it again. */
+/** An encoded reply, with caller-defined data that is returned on a cache hit. */
 export interface KeptReply<T> {
   readonly bytes: Uint8Array;
   readonly note: T;
 }
 
 /**
- * Replies of this server's own knowledge, by the bytes of their query. It is no cache by time: all are forgotten when
- * anything changes that they could be made of, which `version` counts.
+ * Caches authoritative replies by the bytes of their query. Entries have no TTL: the whole cache is cleared when
+ * `version`, which counts changes to the source data, changes.
  */
 export class Replies<T> {
   readonly #kept = new Map<string, KeptReply<T>>();
   #version = 0;
 
-  /** With the id of this query; its bytes are good until the next call. */
+  /** Returns the cached reply with this query's ID patched in. Its bytes are valid until the next call. */
   get(query: Uint8Array, version: number): KeptReply<T> | undefined {
     if (version !== this.#version) this.#kept.clear();
     this.#version = version;
@@ -24,22 +24,22 @@ export class Replies<T> {
     return reply;
   }
 
-  /** @param version when the query came */
+  /** @param version the data version at the time the query arrived */
   put(
     query: Uint8Array,
     version: number,
     said: Pick<Message, "isAuthoritative" | "answers">,
     reply: KeptReply<T>,
   ): void {
-    // Several addresses are shuffled each time, and an alias may lead to what others know.
-    const isFixed = said.isAuthoritative && said.answers.length <= 1 && said.answers[0]?.type !== recordTypes.CNAME;
-    if (!isFixed || version !== this.#version || query.length + reply.bytes.length > plainUdpBytes) return;
+    // Multiple addresses are shuffled per response, and a CNAME may resolve through an upstream server.
+    const isCacheable = said.isAuthoritative && said.answers.length <= 1 && said.answers[0]?.type !== recordTypes.CNAME;
+    if (!isCacheable || version !== this.#version || query.length + reply.bytes.length > plainUdpBytes) return;
     if (this.#kept.size >= maxKeptReplies) this.#kept.clear();
     this.#kept.set(keyOf(query), { bytes: reply.bytes.slice(), note: reply.note });
   }
 }
 
-/** All but the id. */
+/** Returns the query's bytes without its ID. */
 function keyOf(query: Uint8Array): string {
   const key: string = Reflect.apply(String.fromCharCode, null, query);
   return key.slice(2);

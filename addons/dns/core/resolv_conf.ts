@@ -1,9 +1,9 @@
 import { addressBytes } from "./addresses.ts";
 
-/** Resolvers heed no more. */
+/** Resolvers ignore any further nameserver lines. */
 const maxServers = 3;
 
-/** The servers that a resolv.conf names. */
+/** Returns the nameserver addresses in a resolv.conf. */
 export function readServers(text: string): string[] {
   return text.split("\n").flatMap((line) => {
     const [word, address = ""] = line.trim().split(/\s+/);

@@ -5,7 +5,7 @@ import type { Rewrite } from "./settings.ts";
 
 const matches = ["exact", "prefix", "suffix", "substring", "regex"] as const;
 
-/** `rewrite [continue|stop] name [MATCH] FROM TO [answer ...]`, alone or as lines of a block. */
+/** Parses `rewrite [continue|stop] name [MATCH] FROM TO [answer ...]`, on one line or as a block of rules. */
 export function readRewrite(directive: Directive): Rewrite[] {
   const { args, block, line } = directive;
   if (block.length > 0) {
@@ -23,14 +23,14 @@ export function readRewrite(directive: Directive): Rewrite[] {
   if (answer !== undefined && answer !== "answer") {
     throw new CorefileError(line, `rewrite name has no "${answer}" here`);
   }
-  if (match === "regex") requireQuick(from, line);
+  if (match === "regex") requireSafePattern(from, line);
   return [{ match: match ?? "exact", from, to, goesOn }];
 }
 
 const maxRepeats = 3;
 
-/** Names come from whoever asks: none may keep a pattern busy. */
-function requireQuick(pattern: string, line: number): void {
+/** Rejects patterns that risk catastrophic backtracking, because clients control the names being matched. */
+function requireSafePattern(pattern: string, line: number): void {
   const plain = pattern.replace(/\\./g, "_").replace(/\[[^\]]*\]/g, "_");
   if (/\)[*+{]/.test(plain)) throw new CorefileError(line, `"${pattern}" repeats a group, which can take for ever`);
   if ((plain.match(/[*+{]/g) ?? []).length > maxRepeats) {
@@ -43,7 +43,7 @@ function requireQuick(pattern: string, line: number): void {
   }
 }
 
-/** The name to be asked for in the place of `name`; the same when no rule is about it. */
+/** Applies the rewrite rules to `name`. Returns `name` itself if no rule matches. */
 export function rewriteName(name: Name, rules: readonly Rewrite[]): Name {
   let current = name;
   for (const rule of rules) {
@@ -70,14 +70,14 @@ function apply(text: string, { match, from, to }: Rewrite): string | null {
     case "substring":
       return text.includes(lower) ? text.split(lower).join(to) : null;
     case "regex": {
-      // With the last dot or without it: both are written.
+      // Users write patterns both with and without the trailing dot.
       const found = new RegExp(from, "i").exec(text) ?? new RegExp(from, "i").exec(text.slice(0, -1));
       return found === null ? null : dotted(to.replace(/\{(\d)\}/g, (_, group) => found[Number(group)] ?? ""));
     }
   }
 }
 
-/** The answer with the name that the client asked for, in the question and in front of its records. */
+/** Replaces the rewritten name in the response's records with the name that the client queried. */
 export function restoreName<T extends Pick<Message, "answers" | "additionals">>(
   message: T,
   asked: Name,

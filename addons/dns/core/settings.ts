@@ -3,17 +3,17 @@ import type { Name } from "./names.ts";
 /** The settings that a Corefile describes. */
 export interface Settings {
   readonly blocks: readonly ServerBlock[];
-  /** Where `/health` is answered; null: nowhere. */
+  /** The port that serves `/health`, or null if it is disabled. */
   readonly healthPort: number | null;
   readonly readyPort: number | null;
   readonly metricsPort: number | null;
-  /** How long queries are answered after the end was asked for. */
+  /** How long the server keeps answering queries after shutdown begins. */
   readonly lameduckMs: number;
-  /** Whether a changed Corefile is served without a new start. */
+  /** Whether Corefile changes are applied without a restart. */
   readonly reload: boolean;
 }
 
-/** How names in a zone are answered: by each part in turn, until one knows. */
+/** The plugins configured for one zone. They are tried in turn until one answers. */
 export interface ServerBlock {
   readonly zone: Name;
   readonly errors: boolean;
@@ -27,7 +27,7 @@ export interface ServerBlock {
   readonly forwards: readonly ForwardSettings[];
 }
 
-/** Null: nothing is passed on; otherwise names in these zones. */
+/** The zones in which unknown names fall through to the next plugin, or null for none. */
 export type Fallthrough = readonly Name[] | null;
 
 export interface ClusterSettings {
@@ -41,7 +41,7 @@ export interface ClusterSettings {
   readonly ttlSeconds: number;
   readonly endpointPodNames: boolean;
   readonly ignoreEmptyServices: boolean;
-  /** Empty: all. */
+  /** The namespaces to expose. Empty means all. */
   readonly namespaces: readonly string[];
   readonly fallthrough: Fallthrough;
 }
@@ -57,17 +57,17 @@ export interface ForwardSettings {
 
 export type ForwardTarget =
   | { readonly kind: "server"; readonly host: string; readonly port: number }
-  /** A resolv.conf. */
+  /** The path of a resolv.conf. */
   | { readonly kind: "file"; readonly path: string };
 
 export interface CacheSettings {
-  /** Names outside are not kept. */
+  /** Only names in these zones are cached. */
   readonly zones: readonly Name[];
   readonly success: CacheLimits;
   readonly denial: CacheLimits;
-  /** How long a server's failure is kept. */
+  /** How long a SERVFAIL response is cached. */
   readonly failureSeconds: number;
-  /** How long an answer that is over may be given when no server answers. */
+  /** How long an expired response may be served while no upstream responds. */
   readonly staleSeconds: number;
 }
 
@@ -75,7 +75,7 @@ export interface CacheLimits {
   readonly capacity: number;
   readonly maxSeconds: number;
   readonly minSeconds: number;
-  /** Names in these are not kept. */
+  /** Names in these zones are not cached. */
   readonly disabled: readonly Name[];
 }
 
@@ -89,7 +89,7 @@ export interface HostsSettings {
   readonly fallthrough: Fallthrough;
 }
 
-/** Another name that is asked for in the place of one. Answers carry the name that the client knows. */
+/** A rule that rewrites the queried name. Responses carry the client's original name. */
 export interface Rewrite {
   readonly match: "exact" | "prefix" | "suffix" | "substring" | "regex";
   readonly from: string;

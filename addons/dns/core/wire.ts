@@ -11,7 +11,7 @@ const headerBytes = 12;
 const optBytes = 11;
 const longestPointer = 0x3fff;
 
-/** Where names lie in the data of a type: numbers are bytes between them. Types not listed are bytes only. */
+/** The RDATA layout of the types that contain names. A number is a run of that many raw bytes. */
 const layouts = new Map<number, readonly (number | "name")[]>([
   [recordTypes.NS, ["name"]],
   [recordTypes.CNAME, ["name"]],
@@ -21,7 +21,7 @@ const layouts = new Map<number, readonly (number | "name")[]>([
   [recordTypes.SRV, [6, "name"]],
   [39, ["name"]], // DNAME
 ]);
-/** RFC 3597 section 4: only these were there before compression, and everybody reads it in them. */
+/** Only the names in these original RFC 1035 types may be compressed (RFC 3597 section 4). */
 const compressible = new Set<number>([
   recordTypes.NS,
   recordTypes.CNAME,
@@ -117,7 +117,7 @@ class Reader {
     return this.#bytes.slice(at, at + length);
   }
 
-  /** Pointers lead back only, each further than the one before: so a name ends. */
+  /** Reads a possibly compressed name. Each pointer must point further back than the last, which rules out loops. */
   #name(): Name {
     const labels: string[] = [];
     let at = this.#at;
@@ -152,8 +152,8 @@ class Reader {
 }
 
 /**
- * @param maxBytes what does not fit is left out, and the message says that it is truncated; additional records are left
- * out without a word
+ * @param maxBytes records that do not fit are dropped. This sets the TC flag, unless only additional records are
+ * dropped.
  */
 export function encodeMessage(message: Message, maxBytes = 0xffff): Uint8Array {
   const writer = new Writer();
@@ -184,16 +184,16 @@ export function encodeMessage(message: Message, maxBytes = 0xffff): Uint8Array {
   return writer.finish([...header, additionals + (edns === null ? 0 : 1)]);
 }
 
-/** The end of a name, where it was written first, and the names that have one label more. */
+/** A node in the compression trie: the offset of a suffix's first occurrence, and its extensions by one label. */
 interface Suffix {
   at: number;
   longer: Map<string, Suffix> | null;
 }
 
-/** Into a plain list: memory outside the heap, for a typed array to grow in, costs more than a usual answer's other work. */
+/** Encodes into a plain array, because growing a typed array's off-heap buffer costs more than a typical response. */
 class Writer {
   readonly #bytes: number[] = [];
-  /** The names written so far, from their ends. */
+  /** The trie of the names written so far, starting from their last label. */
   readonly #root: Suffix = { at: Infinity, longer: null };
 
   skip(length: number): number {
@@ -233,14 +233,14 @@ class Writer {
     this.#uint16(questionClass);
   }
 
-  /** Writes as many as end before `room`; @returns how many */
+  /** Writes as many records as fit before offset `room`, and returns their count. */
   records(records: readonly ResourceRecord[], room: number): number {
     for (const [i, record] of records.entries()) {
       const start = this.#bytes.length;
       this.#record(record);
       if (this.#bytes.length <= room) continue;
       this.#bytes.length = start;
-      this.#root.longer = null; // some were in what is cut off
+      this.#root.longer = null; // Some suffixes may point into the discarded bytes.
       return i;
     }
     return records.length;
@@ -273,7 +273,7 @@ class Writer {
   }
 }
 
-/** Whether a name can be written: what people configure may be too long once it is put together. */
+/** Returns whether a name fits the wire format's limits. Names built from configuration may be too long. */
 export function isWritable(name: Name): boolean {
   return name.every((label) => label.length > 0 && label.length <= maxLabelBytes) && nameBytes(name) <= maxNameBytes;
 }

@@ -5,13 +5,13 @@ import type { Filter } from "./rule.ts";
 
 const prefix = "nginx.ingress.kubernetes.io/";
 
-/** To serve an Ingress without these could open what its author has closed. */
-const guards =
+/** Matches access control annotations. Ignoring one could expose a backend that its author meant to protect. */
+const accessControlAnnotations =
   /^(auth-|(white|allow|deny)list-source-range$|enable-modsecurity$|proxy-ssl-|ssl-passthrough$)|-snippet$/;
 
 /**
- * Reads the settings that ingress-nginx's annotations give an Ingress.
- * @param warn of each that is unknown or has a wrong value
+ * Parses an Ingress's ingress-nginx annotations.
+ * @param warn called for each annotation that is unsupported or has an invalid value
  */
 export function readAnnotations(
   all: Readonly<Record<string, string>>,
@@ -61,7 +61,7 @@ export function readAnnotations(
     return settings;
   }
   for (const key of unread) {
-    const isGuard = guards.test(key.slice(prefix.length)) && all[key] !== "false";
+    const isGuard = accessControlAnnotations.test(key.slice(prefix.length)) && all[key] !== "false";
     if (isGuard) filters.push({ type: "invalid" });
     const outcome = isGuard ? "may restrict access, so this Ingress answers 503" : "is ignored";
     warn("UnsupportedAnnotation", `${key} is not supported and ${outcome}`);

@@ -1,8 +1,8 @@
 import type { EndpointSlice } from "../../../api/gen/types.ts";
 
 /**
- * `host:port` of the pods behind a Service's port: those that are ready or, when none is, those that still serve while
- * they end. Of a Service with both families, IPv4.
+ * Returns `host:port` of a Service port's ready endpoints, or else of its terminating endpoints that are still serving.
+ * IPv4 is preferred for dual-stack Services.
  */
 export function endpointsOf(
   slices: readonly Readonly<EndpointSlice>[],
@@ -26,7 +26,7 @@ export function endpointsOf(
   return [];
 }
 
-/** 100.64.0.0/10, where simulated pods have theirs. On a real network it is somebody else's. */
+/** Returns whether an address is in 100.64.0.0/10. Simulated pods use that range, but real hosts may too. */
 export function isSimulatedAddress(address: string): boolean {
   const [first, second = 0] = address.split(".").map(Number);
   return first === 100 && second >= 64 && second < 128;

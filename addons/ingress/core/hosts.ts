@@ -1,10 +1,10 @@
-/** Values by host name, by wildcard (`*.example.org`), and for every host (""). */
+/** A map keyed by exact host name, by wildcard (`*.example.org`), or by "" for any host. */
 export type ByHost<T> = ReadonlyMap<string, T>;
 
 /** A wildcard matches one label in Ingresses and certificates, and any number in the Gateway API. */
 export type Wildcards = "oneLabel" | "anyLabels";
 
-/** The first result of `pick` among the entries that cover a host, the most specific first. */
+/** Returns the first defined result of `pick` over the entries that match `host`, most specific first. */
 export function findByHost<T, R>(
   entries: ByHost<T>,
   host: string,
@@ -21,14 +21,14 @@ export function findByHost<T, R>(
   }
 }
 
-/** @param host may be a wildcard itself */
+/** Returns whether `pattern` matches `host`, which may itself be a wildcard. */
 export function covers(pattern: string, host: string, wildcards: Wildcards): boolean {
   if (pattern === "" || pattern === host) return true;
   if (!pattern.startsWith("*.") || !host.endsWith(pattern.slice(1))) return false;
   return wildcards === "anyLabels" || host.indexOf(".") === host.length - pattern.length + 1;
 }
 
-/** Without port and final dot, in lower case. */
+/** Returns the lowercase host of an authority, without port or trailing dot. */
 export function hostOf(authority: string): string {
   const colon = authority.endsWith("]") ? -1 : authority.lastIndexOf(":");
   const host = (colon < 0 ? authority : authority.slice(0, colon)).toLowerCase();

@@ -9,8 +9,8 @@ import {
 } from "./message.ts";
 
 /**
- * Heads of HTTP/1.1 (RFC 9112). Whatever two servers could read in two ways is refused, and no head is passed on as it
- * came: each is written anew, with framing of our own.
+ * Parses and writes HTTP/1.1 heads (RFC 9112). To prevent request smuggling, ambiguous input is rejected and every
+ * forwarded head is re-serialized with our own framing.
  */
 
 export interface Framing {
@@ -20,14 +20,14 @@ export interface Framing {
 }
 
 export interface Http1Request extends RequestHead, Framing {
-  /** HTTP/1.0, which knows no chunks. */
+  /** The request is HTTP/1.0, which has no chunked encoding. */
   readonly isOld: boolean;
   readonly expectsContinue: boolean;
 }
 
 const fieldLines = /^(?:[!#-'*+\-.^-`|~\w]+:[\t -~\x80-\xff]*\r\n)*\r\n$/;
 
-/** @param text with its empty line @throws HttpError */
+/** @param text the request head, including the final empty line @throws HttpError */
 export function readRequest(text: string): Http1Request {
   const line = /^(?:\r\n)?([^ ]+) ([^ ]+) HTTP\/1\.([01])\r\n/.exec(text);
   if (line === null) throw new HttpError(400, "this is not HTTP/1.1");
@@ -37,7 +37,7 @@ export function readRequest(text: string): Http1Request {
   if (read.host === null && !isOld) throw new HttpError(400, "the Host header is missing");
   const absolute = place[0] === "/" ? null : /^https?:\/\/([^/?]*)\/?(.*)$/i.exec(place);
   const { fields, length, isChunked, keepsAlive } = read;
-  // After h2c the backend would take requests that no route has seen.
+  // Never upgrade to h2c, which would let later requests reach the backend without routing.
   const mayUpgrade = read.upgrade !== "" && !isOld && !isChunked && !length && !/h2|http|tls/i.test(read.upgrade);
   const request = {
     method,
@@ -63,7 +63,7 @@ export function readResponse(text: string): ResponseHead & Framing {
   return { status: Number(line[2]), fields, length, upgrade, isChunked, keepsAlive };
 }
 
-/** Header or trailer lines, up to and with the empty one. @throws HttpError */
+/** Parses header or trailer lines, including the final empty line. @throws HttpError */
 export function readFields(text: string, isOld: boolean) {
   if (!fieldLines.test(text)) throw new HttpError(400, "invalid header line");
   let fields: Field[] = [];
@@ -74,7 +74,7 @@ export function readFields(text: string, isOld: boolean) {
     const colon = text.indexOf(":", at);
     const end = text.indexOf("\r", colon);
     const name = text.slice(at, colon).toLowerCase();
-    const value = withoutBlanks(text, colon + 1, end);
+    const value = trimAscii(text, colon + 1, end);
     at = end + 2;
     if (!hopFields.has(name)) fields.push([name, value]);
     else if (name === "host") {
@@ -104,14 +104,14 @@ export function readFields(text: string, isOld: boolean) {
   return { fields, host, length, upgrade, isChunked, keepsAlive, expectsContinue };
 }
 
-/** Not trim(), to which the second byte of a "à" in UTF-8 is a blank. */
-function withoutBlanks(text: string, from: number, to: number): string {
+/** Trims ASCII whitespace. trim() would also strip 0xA0, the second byte of "à" in UTF-8. */
+function trimAscii(text: string, from: number, to: number): string {
   while (from < to && text.charCodeAt(from) <= 32) from++;
   while (to > from && text.charCodeAt(to - 1) <= 32) to--;
   return text.slice(from, to);
 }
 
-/** @param line with its end @throws HttpError */
+/** @param line a chunk header, including its CRLF @throws HttpError */
 export function readChunkSize(line: string): number {
   const digits = /^([\da-fA-F]{1,13})(?:[ \t]*;[\t -~]*)?\r\n$/.exec(line)?.[1];
   if (digits === undefined) throw new HttpError(400, "invalid chunk size");
@@ -122,7 +122,7 @@ export function requestText(head: RequestHead, isChunked: boolean): string {
   return `${head.method} ${head.target} HTTP/1.1\r\nhost: ${head.authority}\r\n${headText(head, isChunked)}`;
 }
 
-/** @param connection the value of that header, or "" */
+/** @param connection the value of the Connection header, or "" to omit it */
 export function responseText(head: ResponseHead, isChunked: boolean, connection: string): string {
   const line = `HTTP/1.1 ${head.status} ${reasons[head.status] ?? ""}\r\n`;
   return (connection === "" ? line : `${line}connection: ${connection}\r\n`) + headText(head, isChunked);
@@ -134,14 +134,14 @@ function headText({ fields, length, upgrade }: Head, isChunked: boolean): string
   return framing + fieldsText(fields);
 }
 
-/** With the empty line. */
+/** Serializes header lines, followed by the empty line. */
 export function fieldsText(fields: readonly Field[]): string {
   let text = "";
   for (const [name, value] of fields) text += `${name}: ${value}\r\n`;
   return `${text}\r\n`;
 }
 
-/** For people; a status line is complete without one. */
+/** Reason phrases for common statuses. They are optional and only for human readers. */
 const reasons: Readonly<Record<number, string>> = {
   101: "Switching Protocols",
   200: "OK",

@@ -23,20 +23,20 @@ import { type Certificate, isValidFor } from "./site.ts";
 export interface IngressObjects {
   readonly classes: readonly Readonly<IngressClass>[];
   readonly ingresses: readonly Readonly<Ingress>[];
-  /** The Secret whose certificate is shown for hosts that have none. */
+  /** The Secret with the certificate for hosts that have none of their own. */
   readonly defaultCertificate: string;
 }
 
 export const defaultClassAnnotation = "ingressclass.kubernetes.io/is-default-class";
 
 /** The rules and certificates of the Ingresses read so far, by host. */
-interface Gathered {
+interface HostConfig {
   readonly plain: Map<string, Rule[]>;
   readonly secure: Map<string, Rule[]>;
   readonly certificates: Map<string, Certificate[]>;
 }
 
-interface Reading {
+interface IngressContext {
   readonly source: Source;
   readonly lookup: Lookup;
   readonly warn: (reason: string, message: string) => void;
@@ -44,21 +44,21 @@ interface Reading {
 
 const toTls: Filter = { type: "redirect", status: 308, scheme: "https" };
 
-/** Adds the two sites that all Ingresses of our classes share. What is wrong with one never touches another. */
+/** Adds the HTTP and HTTPS sites that all Ingresses of our classes share. An invalid Ingress never affects another. */
 export function planIngresses(objects: IngressObjects, lookup: Lookup, plan: Plan): void {
   const classes = new Map(objects.classes.map((each) => [each.metadata?.name, each]));
   // The newest of several default classes wins, as in upstream's admission plug-in.
-  const usual = oldestFirst(objects.classes).findLast((it) =>
+  const defaultClass = oldestFirst(objects.classes).findLast((it) =>
     it.metadata?.annotations?.[defaultClassAnnotation] === "true"
   );
   const addresses = lookup.own?.status?.loadBalancer?.ingress?.map(({ ip, hostname }) => ip ? { ip } : { hostname });
   const served = { loadBalancer: addresses?.length ? { ingress: addresses } : {} };
-  const gathered: Gathered = { plain: new Map(), secure: new Map(), certificates: new Map() };
+  const gathered: HostConfig = { plain: new Map(), secure: new Map(), certificates: new Map() };
   for (const ingress of oldestFirst(objects.ingresses)) {
     const source = sourceOf(ingresses, ingress);
     const warn = (reason: string, message: string) => void plan.warnings.push({ about: source, reason, message });
     const named = ingress.metadata?.annotations?.["kubernetes.io/ingress.class"] ?? ingress.spec?.ingressClassName;
-    const itsClass = named === undefined ? usual : classes.get(named);
+    const itsClass = named === undefined ? defaultClass : classes.get(named);
     if (itsClass?.spec?.controller === controllerName) {
       plan.statuses.set(source.uid, () => served);
       confined(plan, source, () => {
@@ -81,7 +81,11 @@ export function planIngresses(objects: IngressObjects, lookup: Lookup, plan: Pla
   }
 }
 
-function addRules({ metadata, spec }: Readonly<Ingress>, { source, lookup, warn }: Reading, gathered: Gathered): void {
+function addRules(
+  { metadata, spec }: Readonly<Ingress>,
+  { source, lookup, warn }: IngressContext,
+  gathered: HostConfig,
+): void {
   const settings = readAnnotations(metadata?.annotations ?? {}, warn);
   if (settings.isCanary) return;
   const { filters, silenceMs, bodyBytesMax, isTls, appRoot } = settings;
@@ -129,12 +133,16 @@ function addRules({ metadata, spec }: Readonly<Ingress>, { source, lookup, warn 
 
 function matchOf({ path = "", pathType }: HTTPIngressPath, usesPatterns: boolean, lookup: Lookup): PathMatch {
   if (pathType === "Exact") return pathMatch("exact", path);
-  // A plain path stays a prefix: as a pattern, "/" would come before the longer prefixes of other Ingresses.
+  // Keep a literal path as a prefix match. As a regex, "/" would outrank the longer prefixes of other Ingresses.
   if (!usesPatterns || !/[()[\]*+?|$\\{]/.test(path)) return pathMatch("prefix", path);
   return { type: "pattern", value: path, pattern: compile(lookup, path, "start") };
 }
 
-function addCertificates({ spec }: Readonly<Ingress>, { source, lookup, warn }: Reading, gathered: Gathered): void {
+function addCertificates(
+  { spec }: Readonly<Ingress>,
+  { source, lookup, warn }: IngressContext,
+  gathered: HostConfig,
+): void {
   for (const { hosts, secretName } of spec?.tls ?? []) {
     if (!secretName) continue;
     const key = `${source.namespace}/${secretName}`;

@@ -1,21 +1,21 @@
-/** HTTP messages as both versions have them. Texts are bytes, a character each. */
+/** Message types shared by HTTP/1.1 and HTTP/2. Strings hold raw bytes, one per character. */
 
-/** The name is in lower case. */
+/** A header field with a lowercase name. */
 export type Field = readonly [name: string, value: string];
 
 export interface Head {
-  /** Without those of {@linkcode hopFields}: each connection has its own. */
+  /** The headers, excluding the connection-specific {@linkcode hopFields}. */
   readonly fields: readonly Field[];
-  /** Content-Length; null: there is none. */
+  /** The Content-Length, or null if it is absent. */
   readonly length: number | null;
-  /** The protocol that is asked for or agreed on, or "". */
+  /** The requested or negotiated Upgrade protocol, or "". */
   readonly upgrade: string;
 }
 
 export interface RequestHead extends Head {
   readonly method: string;
   readonly authority: string;
-  /** Path and query. */
+  /** The path and query. */
   readonly target: string;
 }
 
@@ -23,7 +23,7 @@ export interface ResponseHead extends Head {
   readonly status: number;
 }
 
-/** A request cannot be served; its client is answered with this status and message. */
+/** An error that is sent to the client as a response with this status and message. */
 export class HttpError extends Error {
   override readonly name = "HttpError";
   readonly status: number;
@@ -50,14 +50,17 @@ export const token = /^[!#-'*+\-.^-`|~\w]+$/;
 export const authorityForm = /^(?:[\w.~-]*|\[[\da-fA-F:.]+\])(?::\d{0,5})?$/;
 export const targetForm = /^\/[!"$-~\x80-\xff]*$/;
 
-/** HTTP/2 can carry blanks and line ends in these, which HTTP/1.1 would read as another request. @throws HttpError */
+/**
+ * Validates the request line's parts. Whitespace or CRLF sent over HTTP/2 could smuggle an HTTP/1.1 request.
+ * @throws HttpError
+ */
 export function checkRequest({ method, authority, target }: RequestHead): void {
   if (method === "CONNECT") throw new HttpError(405, "CONNECT is not allowed");
   if (!token.test(method) || !targetForm.test(target)) throw new HttpError(400, "invalid method or path");
   if (authority.length > 260 || !authorityForm.test(authority)) throw new HttpError(400, "invalid host");
 }
 
-/** The values of all fields of that name as one; undefined: there is none. */
+/** Joins the values of all fields with this name. Returns undefined if there are none. */
 export function valueOf(fields: readonly Field[], wanted: string, separator = ","): string | undefined {
   let found: string | undefined;
   for (const [name, value] of fields) {

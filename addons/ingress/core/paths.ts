@@ -2,8 +2,8 @@ import { utf8 } from "../../../base/bytes.ts";
 import type { PathChange, PathMatch } from "./rule.ts";
 
 /**
- * The one spelling of a path (RFC 3986 6.2.2), which is matched and sent on: `/open/%2e%2e/closed` must not be `/open` to
- * us and `/closed` to the backend.
+ * Normalizes a path (RFC 3986 6.2.2). The result is both matched and forwarded, so that `/open/%2e%2e/closed` cannot
+ * match `/open` here and reach `/closed` on the backend.
  */
 export function normalPath(path: string): string {
   if (!/%|\/\./.test(path)) return path;
@@ -20,13 +20,13 @@ export function normalPath(path: string): string {
   return `/${kept.join("/")}`;
 }
 
-/** Servers disagree on whether it leads upwards, or it has a percent sign that escapes nothing. */
+/** Returns whether a path has an invalid percent escape, or a `..` that only some servers would treat as traversal. */
 export function isAmbiguous(path: string): boolean {
   return /[%\\;]/.test(path) && (/%(?![\da-f]{2})/i.test(path) ||
     /(?:\/|\\|%2F|%5C)\.\.(?:$|[/\\;]|%2F|%5C)/.test(normalPath(path)));
 }
 
-/** Percent-encodes a manifest's path as a request line would have it. */
+/** Percent-encodes a path from a manifest as it would appear in a request line. */
 export function escaped(text: string): string {
   const hex = (byte: number) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
   return text.replace(/[^!-~]+/g, (run) => Array.from(utf8(run), hex).join(""));
@@ -37,7 +37,7 @@ export function pathMatch(type: "exact" | "prefix", written: string): PathMatch 
   return { type, value: type === "prefix" ? value.replace(/\/$/, "") : value };
 }
 
-/** @param path one that `match` has matched */
+/** Applies a path rewrite. @param path a path that satisfies `match` */
 export function changedPath(path: string, match: PathMatch, { type, value }: PathChange): string {
   let changed = value;
   if (type === "prefix") changed = value.replace(/\/$/, "") + path.slice(match.value.length);

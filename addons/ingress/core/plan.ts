@@ -9,13 +9,13 @@ import type { Certificate, Site } from "./site.ts";
 
 /** This module defines the input and the result of planning Ingresses and Gateways. */
 
-/** In IngressClasses and GatewayClasses. */
+/** The controller name in IngressClasses and GatewayClasses. */
 export const controllerName = "sauropod.dev/ingress";
 
-/** Keys are `namespace/name`. */
+/** Looks up the objects that a plan depends on. Keys are `namespace/name`. */
 export interface Lookup {
   service(key: string): Readonly<Service> | undefined;
-  /** Returns a Secret's certificate, or a text that says why it has none. */
+  /** Returns a Secret's certificate, or an error message if it has no valid one. */
   certificate(key: string): Certificate | string;
   namespaceLabels(name: string): Labels | undefined;
   /** @throws SyntaxError */
@@ -31,7 +31,7 @@ export interface Warning {
   readonly message: string;
 }
 
-/** An object's status as it should be, given what it is: others write there too, and conditions keep their times. */
+/** Computes the desired status from the current one, to preserve other writers' entries and transition times. */
 export type StatusChange = (status: unknown, nowMs: number) => unknown;
 
 export interface Plan {
@@ -53,7 +53,7 @@ export function sourceOf(info: ResourceInfo, { metadata }: KubeObject): Source {
   return { apiVersion: apiVersionOf(info), kind: info.kind, namespace, name, uid };
 }
 
-/** Plans one object. An exception becomes a warning about it: the plan is for all, and must not fail for one. */
+/** Runs `work` for one object and turns an exception into a warning, so that one bad object cannot break the plan. */
 export function confined(plan: Plan, about: Source, work: () => void): void {
   try {
     work();
@@ -62,14 +62,14 @@ export function confined(plan: Plan, about: Source, work: () => void): void {
   }
 }
 
-/** The order in which objects win conflicts: by age, then by `namespace/name`. */
+/** Sorts objects in conflict precedence order: by age, then by `namespace/name`. */
 export function oldestFirst<T extends KubeObject>(objects: readonly T[]): T[] {
   const keyOf = ({ metadata }: T) => `${metadata?.creationTimestamp} ${metadata?.namespace}/${metadata?.name}`;
   const keyed = objects.map((object) => ({ object, key: keyOf(object) }));
   return keyed.sort((a, b) => a.key < b.key ? -1 : 1).map(({ object }) => object);
 }
 
-/** Tables of each host's rules; whoever loses a conflict is warned. */
+/** Builds a rule table per host, and adds a warning for each rule that loses a conflict. */
 export function tablesOf(rules: ByHost<readonly Rule[]>, plan: Plan): ByHost<RuleTable> {
   const tables = new Map<string, RuleTable>();
   for (const [host, ofHost] of rules) {
@@ -85,11 +85,11 @@ export function tablesOf(rules: ByHost<readonly Rule[]>, plan: Plan): ByHost<Rul
   return tables;
 }
 
-/** A backend's port by its number or name; a text says why there is none. */
+/** Finds a Service's TCP port by number or name. Returns an error message if there is none. */
 export function findPort(lookup: Lookup, service: string, wanted: number | string | undefined): ServicePort | string {
   const spec = lookup.service(service)?.spec;
   if (spec === undefined) return `Service "${service}" not found`;
-  // It could name what only the controller reaches (CVE-2021-25740).
+  // An ExternalName could expose hosts that only the controller can reach (CVE-2021-25740).
   if (spec.type === "ExternalName") return `Service "${service}" is of type ExternalName, which is not supported`;
   return spec.ports?.find(({ name, port, protocol = "TCP" }) => protocol === "TCP" && [name, port].includes(wanted)) ??
     `Service "${service}" has no TCP port ${wanted}`;
@@ -99,10 +99,10 @@ export function speaksHttp2({ appProtocol }: ServicePort): boolean {
   return appProtocol === "kubernetes.io/h2c" || appProtocol === "grpc";
 }
 
-/** @param of what of a text it has to match @throws UnsupportedError */
+/** @param of whether the pattern must match the start of a string or all of it @throws UnsupportedError */
 export function compile(lookup: Lookup, expression: string, of: "start" | "whole"): RegExp {
   try {
-    // The expression is compiled alone first, because `a)|(b` would be valid within our brackets.
+    // Compile the bare expression first, because `a)|(b` would be valid inside the wrapping group.
     lookup.compile(expression);
     return lookup.compile(`^(?:${expression})${of === "whole" ? "$" : ""}`);
   } catch (error) {

@@ -1,13 +1,13 @@
 import type { Field } from "./message.ts";
 
-/** The common form of an Ingress's path and a route's match. */
+/** A routing rule, built from either an Ingress path or a route match. */
 export interface Rule {
   readonly source: Source;
   readonly match: Match;
   readonly action: Action;
 }
 
-/** An object of the API, as events name it. */
+/** A reference to an API object, in the form that Events use. */
 export interface Source {
   readonly apiVersion: string;
   readonly kind: string;
@@ -16,11 +16,11 @@ export interface Source {
   readonly uid: string;
 }
 
-/** A text is equal, an expression matches. */
+/** A header or query parameter condition: a string must be equal, and a regex must match. */
 export type Test = readonly [name: string, value: string | RegExp];
 
 export type PathMatch =
-  /** A prefix is of whole segments, and has no slash at its end: that of all paths is "". */
+  /** A prefix consists of whole segments and has no trailing slash, so "" matches every path. */
   | { readonly type: "exact" | "prefix"; readonly value: string }
   | { readonly type: "pattern"; readonly value: string; readonly pattern: RegExp }
   /** Matches the requests that no other rule of the host matches. */
@@ -36,9 +36,9 @@ export interface Match {
 export interface Action {
   readonly filters: readonly Filter[];
   readonly backends: readonly Backend[];
-  /** For requests whose backend is none or invalid: 503 of Ingresses, 500 of routes. */
+  /** The status for requests without a valid backend: 503 for Ingresses, 500 for Gateway routes. */
   readonly invalidStatus: number;
-  /** For the whole exchange, and without a byte; Infinity: no limit. */
+  /** The timeout of the whole request; `silenceMs` is the idle timeout. Infinity means no limit. */
   readonly timeoutMs: number;
   readonly silenceMs: number;
   readonly bodyBytesMax: number;
@@ -46,21 +46,21 @@ export interface Action {
 
 export interface Backend {
   readonly weight: number;
-  /** Null: invalid. */
+  /** The target, or null if the backend reference is invalid. */
   readonly target: Target | null;
   readonly filters: readonly Filter[];
 }
 
 export interface Target {
-  /** `namespace/name` */
+  /** The Service's `namespace/name`. */
   readonly service: string;
-  /** As EndpointSlices call it. */
+  /** The port's name in the EndpointSlices. */
   readonly portName: string;
   readonly isHttp2: boolean;
   readonly isTls: boolean;
 }
 
-/** `template` has `$1` to `$9` for the groups of the path's pattern. */
+/** A path rewrite. A `template` may use `$1` to `$9` for the path pattern's capture groups. */
 export type PathChange = { readonly type: "full" | "prefix" | "template"; readonly value: string };
 
 export interface HeaderChange {
@@ -70,7 +70,7 @@ export interface HeaderChange {
 
 export interface Redirect {
   readonly status: number;
-  /** All of it, in place of the parts. */
+  /** The complete Location, which overrides the fields below. */
   readonly location?: string;
   readonly scheme?: string | undefined;
   readonly host?: string | undefined;
@@ -83,10 +83,10 @@ export type Filter =
   | { readonly type: "redirect" } & Redirect
   | { readonly type: "rewrite"; readonly host?: string | undefined; readonly path?: PathChange | undefined }
   | { readonly type: "mirror"; readonly target: Target; readonly share: number }
-  /** One that cannot be carried out. It may be what guards the backend, so it is not skipped. */
+  /** An unsupported filter. It fails the request instead of being skipped, because it may protect the backend. */
   | { readonly type: "invalid" };
 
-/** A value of an object that cannot be served; the message is for its author. */
+/** An object has an unsupported value. The message is reported to the object's author. */
 export class UnsupportedError extends Error {
   override readonly name = "UnsupportedError";
 }

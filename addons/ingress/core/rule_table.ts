@@ -2,11 +2,11 @@ import { type RequestHead, valueOf } from "./message.ts";
 import type { Match, Rule, Test } from "./rule.ts";
 
 /**
- * The rules of one host, by the Gateway API's precedence, of which that of Ingresses is a part: exact path, pattern
- * (longer first), longest prefix; then method, number of headers, number of query parameters; then the order given.
+ * Matches requests against one host's rules in Gateway API precedence, which also suits Ingresses: exact path, regex
+ * (longest first), longest prefix; then method, header count, query parameter count; then input order.
  */
 export class RuleTable {
-  /** Rules that never apply, since one of another object has the same match. */
+  /** Rules that are shadowed by another object's rule with the same match. */
   readonly hidden: { readonly rule: Rule; readonly by: Rule }[] = [];
   readonly #exact = new Map<string, Rule[]>();
   readonly #prefixes = new Map<string, Rule[]>();
@@ -29,7 +29,7 @@ export class RuleTable {
     }
   }
 
-  /** @param query with its question mark, or "" */
+  /** @param query the query string including "?", or "" */
   find(head: RequestHead, path: string, query: string): Rule | undefined {
     let parameters: Map<string, string> | undefined;
     const fits = ({ match }: Rule) =>
@@ -55,7 +55,7 @@ function passes([, wanted]: Test, value: string | undefined): boolean {
   return value !== undefined && (typeof wanted === "string" ? wanted === value : wanted.test(value));
 }
 
-/** The first value of each name, as bytes. */
+/** Returns the first value of each query parameter, percent-decoded to bytes. */
 function readQuery(query: string): Map<string, string> {
   const decoded = (text: string) =>
     text.replaceAll("+", " ").replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));

@@ -4,19 +4,22 @@ import { changedPath, isAmbiguous, normalPath } from "./paths.ts";
 import type { Backend, HeaderChange, Redirect, Rule, Target } from "./rule.ts";
 import type { RuleTable } from "./rule_table.ts";
 
-/** All that is served at one port of the pod. */
+/** The routing configuration of one pod port. */
 export interface Site {
-  /** As clients know it. */
+  /** The external port that clients connect to. */
   readonly port: number;
   readonly isTls: boolean;
   readonly wildcards: Wildcards;
-  /** A request belongs to the one listener that fits its host best, and there to any host that has a rule for it. */
+  /**
+   * Rule tables by listener host and then route host. Only the most specific listener is tried, but all its matching
+   * route hosts are.
+   */
   readonly listeners: ByHost<ByHost<RuleTable>>;
   readonly certificates: ByHost<readonly Certificate[]>;
 }
 
 export interface Certificate {
-  /** PEM. */
+  /** The PEM-encoded certificate. */
   readonly cert: string;
   readonly key: string;
   readonly names: readonly string[];
@@ -61,7 +64,7 @@ export function certificateFor({ certificates, wildcards }: Site, serverName: st
 
 /**
  * Decides whether a request is forwarded to a backend or answered by the proxy.
- * @param random gives numbers in [0, 1)
+ * @param random returns numbers in [0, 1)
  */
 export function decide(site: Site, head: RequestHead, client: Client, random: () => number): Forward | Reply {
   const mark = head.target.indexOf("?");
@@ -69,7 +72,7 @@ export function decide(site: Site, head: RequestHead, client: Client, random: ()
   if (isAmbiguous(written)) return { status: 400, message: "the path can be read in two ways" };
   const query = head.target.slice(written.length);
   const path = normalPath(written);
-  // Most servers read two slashes as one, and some need both: they count as one here, and are sent as they came.
+  // Collapse repeated slashes for matching, as most servers do, but forward them unchanged, as some require.
   const matched = path.includes("//") ? path.replace(/\/+/g, "/") : path;
   const host = hostOf(head.authority);
   const listener = listenerOf(site, host);
@@ -86,7 +89,7 @@ export function decide(site: Site, head: RequestHead, client: Client, random: ()
     method,
     authority: head.authority,
     target: path + query,
-    fields: told(site, head, client),
+    fields: withForwardingHeaders(site, head, client),
     length,
     upgrade,
   };
@@ -104,7 +107,7 @@ export function decide(site: Site, head: RequestHead, client: Client, random: ()
       case "rewrite":
         sent.authority = filter.host ?? sent.authority;
         if (filter.path !== undefined) sent.target = withQuery(changedPath(matched, match.path, filter.path), query);
-        // A group can begin within a segment: `/files../secret`.
+        // A capture group may start inside a segment and so produce `..`, as with `/files../secret`.
         if (/^[^?]*\/\.\.(?:$|[/?\\;%])/.test(sent.target)) {
           return { rule, status: 400, message: "the path leads upwards" };
         }
@@ -151,11 +154,11 @@ function byWeight(backends: readonly Backend[], random: () => number): Backend |
   return backends.find(({ weight }) => (left -= weight) < 0);
 }
 
-/** Backends believe these, so a client's own are dropped; CGI and its heirs read `_` as `-`. */
-const aboutClient = /^(?:x[-_]forwarded[-_](?:for|host|port|proto|scheme)|x[-_]real[-_]ip|forwarded|proxy)$/;
+/** Backends trust these headers, so client-supplied ones are dropped. CGI-style servers treat `_` as `-`. */
+const forwardingHeaders = /^(?:x[-_]forwarded[-_](?:for|host|port|proto|scheme)|x[-_]real[-_]ip|forwarded|proxy)$/;
 
-function told(site: Site, head: RequestHead, { address }: Client): readonly Field[] {
-  const fields = head.fields.filter(([name]) => !aboutClient.test(name));
+function withForwardingHeaders(site: Site, head: RequestHead, { address }: Client): readonly Field[] {
+  const fields = head.fields.filter(([name]) => !forwardingHeaders.test(name));
   fields.push(
     ["x-forwarded-for", address],
     ["x-forwarded-host", head.authority],
@@ -167,7 +170,7 @@ function told(site: Site, head: RequestHead, { address }: Client): readonly Fiel
 
 function originOf(redirect: Redirect, site: Site, host: string): string {
   const scheme = redirect.scheme ?? (site.isTls ? "https" : "http");
-  const usual = scheme === "https" ? 443 : 80;
-  const port = redirect.port ?? (redirect.scheme === undefined ? site.port : usual);
-  return `${scheme}://${redirect.host ?? host}${port === usual ? "" : `:${port}`}`;
+  const defaultPort = scheme === "https" ? 443 : 80;
+  const port = redirect.port ?? (redirect.scheme === undefined ? site.port : defaultPort);
+  return `${scheme}://${redirect.host ?? host}${port === defaultPort ? "" : `:${port}`}`;
 }

@@ -1,7 +1,7 @@
 import { group } from "../core/gateway/objects.ts";
 import * as s from "./schema.ts";
 
-/** A status whose conditions say, until a controller writes it, that none has. */
+/** Builds a status schema whose conditions default to Unknown/Pending until a controller sets them. */
 function pending(types: readonly string[], fields: Record<string, s.Schema>): s.Schema {
   const waiting = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };
   const conditions = types.map((type) => ({ type, ...waiting, lastTransitionTime: "1970-01-01T00:00:00Z" }));

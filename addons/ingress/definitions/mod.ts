@@ -5,7 +5,9 @@ import { gateway, gatewayClass, referenceGrant } from "./gateways.ts";
 import { grpcRoute, httpRoute } from "./routes.ts";
 import { about, type Schema } from "./schema.ts";
 
-/** The kinds of the Gateway API 1.4's standard channel, but BackendTLSPolicy. That project's own may replace them. */
+/**
+ * Returns the CRDs of Gateway API 1.4's standard channel, except BackendTLSPolicy. The official CRDs may replace them.
+ */
 export function gatewayDefinitions(): Manifest[] {
   const condition = (type: string) => ({ [type]: `.status.conditions[?(@.type=="${type}")].status` });
   const hostnames = { Hostnames: ".spec.hostnames" };
@@ -25,7 +27,7 @@ export function gatewayDefinitions(): Manifest[] {
   ];
 }
 
-/** Definitions in a group of k8s.io must name its review; tools read the other two. */
+/** CRDs in a k8s.io group require the approval annotation. Gateway API tools read the other two. */
 const annotations = {
   "api-approved.kubernetes.io": "https://github.com/kubernetes-sigs/gateway-api/pull/3328",
   [`${api.group}/bundle-version`]: "v1.4.0",

@@ -50,7 +50,10 @@ const commonFilters = {
   ExtensionRef: ["extensionRef", s.object(s.localReference)],
 } as const;
 
-/** The fields that rules of both kinds have. @param single groups of filters, of each of which one may be used once */
+/**
+ * Returns the rule fields shared by HTTPRoute and GRPCRoute.
+ * @param single groups of filter types; a rule may use at most one filter from each group
+ */
 function ruleFields(filter: s.Schema, single: readonly string[][] = []): Record<string, s.Schema> {
   const checks = [["RequestHeaderModifier"], ["ResponseHeaderModifier"], ...single].map((types): s.Check => [
     `size(self.filter(f, f.type in ${JSON.stringify(types)})) < 2`,

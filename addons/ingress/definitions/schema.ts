@@ -16,9 +16,9 @@ export const port = integer(1, 65_535);
 export const controller = text(253, `${labels}/[-\\w/.~%!$&'()*+,;=:]+`);
 export const localReference = { "group!": apiGroup, "kind!": kind, "name!": name };
 
-/** The fields of a reference that is to this kind unless it says otherwise. */
-export function referenceTo(usual: { group: string; kind: string }): Record<string, Schema> {
-  return { group: usually(usual.group, apiGroup), kind: usually(usual.kind, kind), "name!": name, namespace };
+/** Returns the fields of an object reference whose group and kind default to `defaults`. */
+export function referenceTo(defaults: { group: string; kind: string }): Record<string, Schema> {
+  return { group: usually(defaults.group, apiGroup), kind: usually(defaults.kind, kind), "name!": name, namespace };
 }
 
 const condition = object({

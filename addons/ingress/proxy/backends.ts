@@ -11,7 +11,7 @@ import { Wire } from "./wire.ts";
 export interface BackendDeps extends Pick<Platform, "timers" | "network"> {
   readonly tls: TlsStreams;
   readonly log: Log;
-  /** `host:port` of each. Asked again only after {@linkcode Backends.changed}. */
+  /** Returns each endpoint's `host:port`. The result is cached until {@linkcode Backends.changed}. */
   readonly endpointsOf: (target: Target) => readonly string[];
 }
 
@@ -22,17 +22,17 @@ interface Endpoint {
   quietUntil: number;
 }
 
-/** The endpoints of one target, which take turns. */
+/** The endpoints of one target, used round-robin. */
 interface Group {
   readonly target: Target;
   endpoints: readonly Endpoint[];
   turn: number;
 }
 
-/** RFC 9110 9.2.2. */
+/** Idempotent methods (RFC 9110 9.2.2). */
 const idempotent: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"]);
 
-/** Takes requests to the pods of Services. */
+/** Load-balances requests over the endpoints of Services. */
 export class Backends {
   /** The endpoint groups of each Service that has been requested and has endpoints. */
   readonly #groups = new Map<string, Group[]>();
@@ -44,7 +44,7 @@ export class Backends {
     this.#watchdog = watchdog;
   }
 
-  /** The next request follows. Those under way keep their endpoint, and idle connections run out. */
+  /** Reloads a Service's endpoints. In-flight requests keep their endpoint, and idle connections time out. */
   changed(service: string): void {
     const groups = (this.#groups.get(service) ?? []).filter((group) => {
       const known = new Map(group.endpoints.map((each) => [each.place, each]));
@@ -57,7 +57,7 @@ export class Backends {
     else this.#groups.delete(service);
   }
 
-  /** Tries another endpoint only where the request cannot have had an effect, or may have it twice. @throws HttpError */
+  /** Sends a request, retrying on another endpoint only if it was not processed or is idempotent. @throws HttpError */
   async send(target: Target, head: RequestHead, body: Body, call: Call): Promise<ProxyResponse> {
     for (const tried: Endpoint[] = [];;) {
       const endpoint = this.#choose(target, tried);
@@ -70,14 +70,14 @@ export class Backends {
         const isHarmless = kind === "refused" || (kind === "lost" && idempotent.has(head.method));
         const isSafe = kind === "unreached" || (isHarmless && body instanceof Uint8Array);
         if (tried.push(endpoint) < limits.attemptsMax && isSafe) continue;
-        this.#complain(endpoint, target, error);
+        this.#logFailure(endpoint, target, error);
         throw new HttpError(502, kind === null ? "the backend's answer is invalid" : "the backend did not answer");
       }
     }
   }
 
-  /** Once in a while, not once a request. */
-  #complain(endpoint: Endpoint, { service }: Target, error: unknown): void {
+  /** Logs a backend failure, rate-limited per endpoint. */
+  #logFailure(endpoint: Endpoint, { service }: Target, error: unknown): void {
     if (endpoint.quietUntil > this.#watchdog.now) return;
     endpoint.quietUntil = this.#watchdog.now + limits.shunMs;
     this.#deps.log.warn("backend request failed", { service, endpoint: endpoint.place, error: String(error) });

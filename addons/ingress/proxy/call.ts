@@ -4,35 +4,35 @@ import { clientIdleMs } from "../limits.ts";
 import type { Watchdog } from "./watchdog.ts";
 
 export interface BodyStream {
-  /** The next piece, which is never empty and the caller's to keep; null at the end. Rejects when it breaks off. */
+  /** Returns the next non-empty chunk, which the caller owns, or null at the end. Rejects if the body is truncated. */
   read(): Promise<Uint8Array | null>;
-  /** Known at the end. */
+  /** The trailers, available once the body has been read. */
   readonly trailers: readonly Field[];
 }
 
-/** Bytes when all of it came with its head: only such a body can be sent twice. */
+/** A byte array if the whole body arrived with the head. Only such a body can be retried. */
 export type Body = Uint8Array | BodyStream;
 
 export interface ProxyResponse {
   readonly head: ResponseHead;
   readonly body: Body;
-  /** After a 101. */
+  /** The upgraded connection, after a 101 response. */
   readonly tunnel?: ByteConnection;
 }
 
 /** The handler and the settings that serve a client's connection. */
 export interface Serving {
-  /** Never rejects for anything that a client or a backend does. */
+  /** Handles a request. Never rejects because of a client's or a backend's behaviour. */
   handle(head: RequestHead, body: Body, call: Call): Promise<ProxyResponse>;
   readonly watchdog: Watchdog;
-  /** Clients are to take their next requests elsewhere. */
+  /** Returns true if the connection should be closed after the current requests. */
   isEnding(): boolean;
 }
 
-/** The backend has sent nothing in answer. */
+/** The backend sent no response. */
 export class NoResponseError extends Error {
   override readonly name = "UnansweredError";
-  /** `unreached`: there was no connection. `refused`: it says that it has not looked. `lost`: it may have acted. */
+  /** `unreached`: connecting failed. `refused`: the backend did not process the request. `lost`: it may have. */
   readonly kind: "unreached" | "refused" | "lost";
   constructor(kind: NoResponseError["kind"], message: string) {
     super(message);
@@ -40,15 +40,15 @@ export class NoResponseError extends Error {
   }
 }
 
-/** 499 is what nginx has taught people to look for. */
+/** 499 is nginx's well-known status for a client that closed the connection. */
 export const clientGone = new HttpError(499, "the client has gone");
 
-/** The life of one request. Whoever holds something for it lets go when it ends, in order or not. */
+/** Tracks the lifetime of one request. Resources are released through `onEnd`, on success or failure. */
 export class Call {
   deadline = Infinity;
   silenceMs = clientIdleMs;
   isOver = false;
-  /** Why it ended early. */
+  /** The error that ended the request early, if any. */
   failure: HttpError | undefined;
   readonly #watchdog: Watchdog;
   readonly #listeners: (() => void)[] = [];
@@ -59,7 +59,7 @@ export class Call {
     this.touch();
   }
 
-  /** Bytes have moved. */
+  /** Resets the idle deadline. Called whenever data is transferred. */
   touch(): void {
     this.deadline = this.#watchdog.now + this.silenceMs;
   }
@@ -69,7 +69,7 @@ export class Call {
     else this.#listeners.push(listener);
   }
 
-  /** The first time counts. */
+  /** Ends the request. Later calls have no effect. */
   end(failure?: HttpError): void {
     if (this.isOver) return;
     this.isOver = true;

@@ -11,12 +11,12 @@ import type { Watchdog } from "./watchdog.ts";
 
 type ForwarderDeps = Pick<Platform, "timers" | "random" | "metrics">;
 
-const nobody: Source = { apiVersion: "", kind: "", namespace: "", name: "", uid: "" };
+const noSource: Source = { apiVersion: "", kind: "", namespace: "", name: "", uid: "" };
 const tooMany: Reply = { status: 503, message: "too many requests are under way" };
-/** Timers take no more: a longer one would fire at once. */
+/** The maximum timer delay. A larger one would fire immediately. */
 const timerMsMax = 2 ** 31 - 1;
 
-/** Carries out what is decided for each request, whichever HTTP it came by. */
+/** Executes the routing decision for each request, independent of the HTTP version. */
 export class Forwarder {
   underWay = 0;
   #mirrors = 0;
@@ -50,7 +50,7 @@ export class Forwarder {
     if (timer !== null) call.onEnd(() => timer.cancel());
     if (body instanceof Uint8Array) this.#mirror(decision, body);
     try {
-      const sent = body instanceof Uint8Array ? body : this.#watched(body, decision, call);
+      const sent = body instanceof Uint8Array ? body : this.#monitorBody(body, decision, call);
       const response = await this.#backends.send(target, decision.head, sent, call);
       if (call.failure !== undefined) throw call.failure;
       if (response.tunnel !== undefined) timer?.cancel();
@@ -68,7 +68,7 @@ export class Forwarder {
   }
 
   #reply(reply: Reply, to: RequestHead): ProxyResponse {
-    this.#count(reply.rule?.source ?? nobody, reply.status);
+    this.#count(reply.rule?.source ?? noSource, reply.status);
     return answerOf(reply, to);
   }
 
@@ -78,8 +78,8 @@ export class Forwarder {
       .getOrInsertComputed(status, () => this.#requests.with({ kind, namespace, name, code: String(status) })).add();
   }
 
-  /** A body on its way: one that is malformed or too large ends the call, and mirrors get a copy of a small one. */
-  #watched(body: BodyStream, forward: Forward, call: Call): BodyStream {
+  /** Wraps a request body so that a malformed or oversized one ends the call, and a small one is copied to mirrors. */
+  #monitorBody(body: BodyStream, forward: Forward, call: Call): BodyStream {
     let copy: Uint8Array[] | null = forward.mirrors.length > 0 ? [] : null;
     let length = 0;
     return {
@@ -112,7 +112,7 @@ export class Forwarder {
   async #sendToMirror(target: Target, head: RequestHead, body: Uint8Array): Promise<void> {
     const call = new Call(this.#watchdog);
     this.#mirrors++;
-    // Nobody waits for it, and the backends have logged what went wrong.
+    // Ignore errors: nothing waits for a mirror, and Backends has logged the failure.
     await this.#backends.send(target, head, body, call).catch(() => {});
     this.#mirrors--;
     call.end();

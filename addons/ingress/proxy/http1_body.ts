@@ -4,13 +4,13 @@ import { chunkLineBytesMax, headBytesMax } from "../limits.ts";
 import type { BodyStream, Call } from "./call.ts";
 import type { Wire } from "./wire.ts";
 
-/** A body that is read from its connection as fast as it is taken. */
+/** Streams an HTTP/1.1 body, reading from the connection only on demand. */
 export class Http1Body implements BodyStream {
   trailers: readonly Field[] = [];
   isComplete = false;
-  /** Before the first read. */
+  /** Called before the first read. */
   onStart: (() => Promise<void>) | null = null;
-  /** As soon as its last byte has been taken from the connection. */
+  /** Called as soon as the last byte has been read from the connection. */
   onComplete: () => void = () => {};
   readonly #wire: Wire;
   readonly #isChunked: boolean;
@@ -18,7 +18,7 @@ export class Http1Body implements BodyStream {
   #left: number;
   #hadChunk = false;
 
-  /** @param length above zero; Infinity: until the connection ends */
+  /** @param length a positive length, or Infinity to read until the connection closes */
   constructor(wire: Wire, length: number | "chunked") {
     this.#wire = wire;
     this.#isChunked = length === "chunked";
@@ -73,7 +73,7 @@ function brokenOff(): HttpError {
   return new HttpError(400, "the body breaks off");
 }
 
-/** One that breaks off gets no last chunk, so that its reader does not take it for whole. */
+/** Writes a body. If it is truncated, the final chunk is omitted so that the peer can detect that. */
 export async function sendBody(wire: Wire, body: BodyStream, isChunked: boolean, call: Call): Promise<void> {
   for (let bytes = await body.read(); bytes !== null; bytes = await body.read()) {
     await (isChunked ? wire.send(`${bytes.length.toString(16)}\r\n`, bytes, "\r\n") : wire.send("", bytes));

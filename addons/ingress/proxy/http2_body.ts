@@ -11,7 +11,7 @@ export function http2Over(wire: Wire, options: Omit<Http2Options, "write" | "end
   return new Http2Connection({ ...options, write: (bytes) => wire.connection.write(bytes), end: () => wire.close() });
 }
 
-/** Until the connection ends. */
+/** Feeds received bytes to the HTTP/2 connection until the wire closes. */
 export async function feed(wire: Wire, connection: Http2Connection): Promise<void> {
   do connection.receive(wire.take(Infinity)); while (await wire.fill());
   connection.ended();
@@ -26,7 +26,7 @@ export function headOf(all: readonly Field[]): Head {
 
 function endToEnd(all: readonly Field[]): Field[] {
   const fields = all.filter(([name]) => name[0] !== ":" && name !== "cookie" && !hopFields.has(name));
-  // HTTP/2 may split it, HTTP/1.1 may not (RFC 9113 8.2.3).
+  // HTTP/2 may split the Cookie header, but HTTP/1.1 needs it joined (RFC 9113 8.2.3).
   const cookie = valueOf(all, "cookie", "; ");
   return cookie === undefined ? fields : [...fields, ["cookie", cookie]];
 }
@@ -44,7 +44,7 @@ export class Http2Body implements BodyStream {
   trailers: readonly Field[] = [];
   readonly #stream: Http2Stream;
   readonly #pieces = new Deque<{ readonly bytes: Uint8Array; length: number }>();
-  /** Still queued. Tiny frames share it: each by itself would cost a hundred times its size. */
+  /** The last queued buffer. Small frames are appended to it, since a buffer each would cost 100 times their size. */
   #last: { readonly bytes: Uint8Array; length: number } | undefined;
   #state: "open" | "complete" | "broken" = "open";
   #wake: () => void = () => {};
@@ -62,7 +62,7 @@ export class Http2Body implements BodyStream {
     call.onEnd(() => this.breakOff());
   }
 
-  /** A body that is complete stays so: a server resets the stream of a request that it need not read on. */
+  /** Marks the body as truncated unless it is complete: a server may reset the stream after a full response. */
   breakOff(): void {
     this.#become("broken");
   }
@@ -97,7 +97,7 @@ export class Http2Body implements BodyStream {
   }
 }
 
-/** Sends a body that is not empty, at the pace of the peer's window, and ends the stream. */
+/** Sends a non-empty body, respecting the peer's flow control window, and ends the stream. */
 export async function sendData(stream: Http2Stream, body: Body, call: Call): Promise<void> {
   if (body instanceof Uint8Array) return stream.sendData(body, true);
   let wake = () => {};

@@ -12,14 +12,14 @@ import { Wire } from "./wire.ts";
 
 export type ProxyDeps = BackendDeps & Pick<Platform, "clock" | "random" | "metrics">;
 
-/** One port that is listened at. Its connections read the site at each request, so they outlive any change of it. */
+/** A listening port. Connections read `site` on each request, so they survive configuration changes. */
 interface BoundPort {
   site: Site;
   isClosed: boolean;
   listener?: StreamListener;
 }
 
-/** Serves sites; knows nothing of the API. */
+/** The HTTP proxy. It serves sites and does not depend on the Kubernetes API. */
 export class HttpProxy {
   readonly backends: Backends;
   readonly #host: string;
@@ -43,7 +43,10 @@ export class HttpProxy {
     });
   }
 
-  /** One call at a time. @param sites by port @return false: a port could not be had; the others are served */
+  /**
+   * Applies the sites, keyed by port. Calls must not overlap.
+   * @return false if a port could not be bound; the others are still served
+   */
   async serve(sites: ReadonlyMap<number, Site>): Promise<boolean> {
     for (const [port, bound] of this.#boundPorts) {
       const site = sites.get(port);
@@ -60,7 +63,7 @@ export class HttpProxy {
     return this.#boundPorts.size === sites.size;
   }
 
-  /** Sends clients elsewhere while it still serves them, then waits for the requests under way. */
+  /** Keeps serving for the lameduck period while asking clients to reconnect, then waits for in-flight requests. */
   async drain(): Promise<void> {
     this.#isEnding = true;
     await this.#deps.timers.sleep(limits.lameduckMs);
@@ -101,9 +104,9 @@ export class HttpProxy {
         handle: (head, body, call) => this.#forwarder.handle(bound.site, client, head, body, call),
       });
     } catch (error) {
-      // Clients leave and bodies break off all day. Anything else is our mistake, but not one to end all others for.
-      const isUsual = error instanceof NetworkError || error instanceof HttpError;
-      if (!isUsual) {
+      // Disconnects and truncated bodies are routine. Anything else is a bug, which is logged without crashing.
+      const isExpected = error instanceof NetworkError || error instanceof HttpError;
+      if (!isExpected) {
         this.#deps.log.error("a connection failed", { error: error instanceof Error ? error.stack : error });
       }
     } finally {

@@ -3,10 +3,13 @@ import { type Field, type RequestHead, valueOf } from "../core/message.ts";
 import type { Reply } from "../core/site.ts";
 import type { ProxyResponse } from "./call.ts";
 
-/** INTERNAL, UNIMPLEMENTED, RESOURCE_EXHAUSTED, DEADLINE_EXCEEDED; all others are UNAVAILABLE. */
+/** Maps to INTERNAL, UNIMPLEMENTED, RESOURCE_EXHAUSTED and DEADLINE_EXCEEDED. Other statuses become UNAVAILABLE. */
 const grpcCodes: Readonly<Record<number, string>> = { 400: "13", 404: "12", 413: "8", 504: "4" };
 
-/** An answer of our own: a line of text, or a status for a client of gRPC. @param to absent: it could not be read */
+/**
+ * Builds a proxy-generated response: a line of text, or a gRPC status.
+ * @param to the request, or undefined if it could not be parsed
+ */
 export function answerOf(
   { status, message, fields = [] }: Reply,
   to?: RequestHead,

@@ -9,11 +9,11 @@ import { answerOf } from "./reply.ts";
 import { serveHttp2 } from "./serve_http2.ts";
 import type { Wire } from "./wire.ts";
 
-/** How a client of HTTP/2 begins, with TLS or without. */
+/** The start of the HTTP/2 client preface, with or without TLS. */
 const http2Preface = "PRI * HTTP/2.0\r\n\r\n";
-const goOn = fromLatin1("HTTP/1.1 100 Continue\r\n\r\n");
+const continueResponse = fromLatin1("HTTP/1.1 100 Continue\r\n\r\n");
 
-/** Serves a client's requests one after the other; the caller closes the connection afterwards. @throws NetworkError */
+/** Serves a client's requests sequentially. The caller closes the connection afterwards. @throws NetworkError */
 export async function serveClient(wire: Wire, serving: Serving): Promise<void> {
   for (let isFirst = true;; isFirst = false) {
     wire.closeIn(limits.clientIdleMs);
@@ -38,7 +38,7 @@ export async function serveClient(wire: Wire, serving: Serving): Promise<void> {
   do wire.take(Infinity); while (await wire.fill());
 }
 
-/** @return whether another may follow */
+/** Serves one request and returns whether the connection can be reused. */
 async function serveRequest(wire: Wire, head: Http1Request, serving: Serving): Promise<boolean> {
   const call = new Call(serving.watchdog);
   const length = head.isChunked ? "chunked" : head.length ?? 0;
@@ -49,13 +49,15 @@ async function serveRequest(wire: Wire, head: Http1Request, serving: Serving): P
   }
   if (body instanceof Http1Body) {
     body.onComplete = watchClient;
-    if (head.expectsContinue) body.onStart = async () => void (response ?? await wire.connection.write(goOn));
+    if (head.expectsContinue) {
+      body.onStart = async () => void (response ?? await wire.connection.write(continueResponse));
+    }
   } else watchClient();
 
   try {
     response = await serving.handle(head, body, call);
     if (call.failure === clientGone) return false;
-    // From here on a failure can only be told by breaking off.
+    // From here on, a failure can only be signalled by closing the connection.
     if (call.isOver) wire.closeIn(limits.lingerMs);
     else call.onEnd(() => call.failure && wire.close());
     if (response.tunnel !== undefined) {
@@ -71,15 +73,15 @@ async function serveRequest(wire: Wire, head: Http1Request, serving: Serving): P
     const isOpenEnded = response.head.length === null && !hasNoBody(head.method, response.head.status);
     const isChunked = isOpenEnded && !head.isOld;
     const isUnread = body instanceof Http1Body && !body.isComplete;
-    const goesOn = head.keepsAlive && isOpenEnded === isChunked && !isUnread && !serving.isEnding();
-    const text = responseText(response.head, isChunked, !goesOn ? "close" : head.isOld ? "keep-alive" : "");
-    // A whole body without a length is an empty one, of HTTP/2.
+    const keepsAlive = head.keepsAlive && isOpenEnded === isChunked && !isUnread && !serving.isEnding();
+    const text = responseText(response.head, isChunked, !keepsAlive ? "close" : head.isOld ? "keep-alive" : "");
+    // A buffered body without a Content-Length is an empty body from an HTTP/2 backend.
     if (response.body instanceof Uint8Array) await wire.send(text, response.body, isChunked ? "0\r\n\r\n" : "");
     else {
       await wire.send(text);
       await sendBody(wire, response.body, isChunked, call);
     }
-    return goesOn;
+    return keepsAlive;
   } finally {
     call.end();
   }

@@ -7,19 +7,19 @@ import { feed, fieldsOf, headOf, Http2Body, http2Over, isEmpty, sendData } from 
 import { answerOf } from "./reply.ts";
 import type { Wire } from "./wire.ts";
 
-/** Serves a client of HTTP/2 until its connection ends. @param begun what has been taken from it already */
+/** Serves an HTTP/2 client until its connection closes. @param begun the bytes already read from the connection */
 export async function serveHttp2(wire: Wire, begun: Uint8Array, serving: Serving): Promise<void> {
-  let underWay = 0;
+  let inFlight = 0;
   const connection = http2Over(wire, {
     role: "server",
     now: () => serving.watchdog.now,
     concurrentStreamsMax: streamsMax,
     async onStream(stream, fields, ended) {
-      underWay++;
+      inFlight++;
       wire.closeIn(Infinity);
       if (serving.isEnding()) connection.drain();
       await serveStream(stream, fields, ended, serving);
-      if (--underWay === 0) wire.closeIn(clientIdleMs);
+      if (--inFlight === 0) wire.closeIn(clientIdleMs);
     },
   });
   connection.receive(begun);
@@ -40,7 +40,7 @@ async function serveStream(
     stream.sendHeaders([[":status", String(head.status)], ...fieldsOf(head)], isEmpty(body));
     if (!isEmpty(body)) await sendData(stream, body, call);
   } catch {
-    // The backend's body broke off, and so does ours.
+    // The backend's body was truncated, so reset the client's stream.
     stream.reset(errorCode.internalError);
   } finally {
     call.end();

@@ -7,7 +7,7 @@ import type { Wire } from "./wire.ts";
 
 /** The HTTP/1.1 connections to one endpoint. */
 export class Http1Pool {
-  /** The last used last: it is the least likely to have been closed, and the others run out. */
+  /** Idle connections, used LIFO: the newest is the least likely to be stale, and surplus ones time out. */
   readonly #idle: Wire[] = [];
   readonly #dial: () => Promise<Wire>;
 
@@ -16,14 +16,14 @@ export class Http1Pool {
   }
 
   /**
-   * Resolves at the answer's head, which may come while the body is still being sent.
-   * @param isRetry it gets a new connection: where one was stale, the next is too
+   * Resolves when the response head arrives, which may be before the request body has been sent.
+   * @param isRetry forces a new connection, because the other idle ones are probably stale too
    */
   async send(request: RequestHead, body: Body, call: Call, isRetry: boolean): Promise<ProxyResponse> {
     const wire = (isRetry ? undefined : this.#takeIdle()) ?? await this.#dial();
     let [isSent, isReleased, isHeard] = [false, false, false];
     call.onEnd(() => isReleased || wire.close());
-    // A write that fails is not the end: the backend may have answered and closed.
+    // Ignore write errors, because the backend may have responded early and closed.
     send(wire, request, body, call).then(() => isSent = true, () => {});
     for (;;) {
       const text = wire.takeText("head", headBytesMax);
@@ -41,7 +41,7 @@ export class Http1Pool {
         return { head: read, body: wire.take(0), tunnel: wire.rest(() => call.touch()) };
       }
       if (read.status < 200) continue;
-      // In any other answer an Upgrade is only an offer, as Apache makes it.
+      // Outside a 101 response, an Upgrade header is only an offer (Apache sends one).
       const head = read.upgrade === "" ? read : { ...read, upgrade: "" };
       const release = () => {
         isReleased = head.keepsAlive && isSent && wire.buffered === 0;
@@ -67,10 +67,7 @@ export class Http1Pool {
     }
   }
 
-  /**
-   * Keeps a connection for reuse. Any activity of the backend on it closes it, so that unsolicited bytes reach no
-   * client.
-   */
+  /** Pools an idle connection. It is closed if the backend sends anything, so that stray bytes reach no client. */
   #keep(wire: Wire): void {
     while (this.#idle[0]?.isClosed) this.#idle.shift();
     this.#idle.push(wire);

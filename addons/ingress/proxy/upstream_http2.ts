@@ -7,7 +7,7 @@ import { feed, fieldsOf, headOf, Http2Body, http2Over, isEmpty, sendData } from 
 import type { Watchdog } from "./watchdog.ts";
 import type { Wire } from "./wire.ts";
 
-/** So few that all their windows fit into what a connection may hold: slow clients then cost no other its stream. */
+/** Limits streams so that their windows fit in the connection's buffer and a slow client cannot stall the others. */
 const callsMax = Math.floor(http2Limits.heldBytesMax / http2Limits.streamWindowBytes);
 
 interface Link {
@@ -30,7 +30,7 @@ export class Http2Pool {
     this.#watchdog = watchdog;
   }
 
-  /** Resolves at the answer's head. */
+  /** Sends a request and resolves when the response head arrives. */
   async send(head: RequestHead, body: Body, call: Call): Promise<ProxyResponse> {
     let found = this.#links.values().find((it) => it.calls < callsMax && it.connection.canOpen && !it.wire.isClosed);
     while (found === undefined || found.calls >= callsMax) {

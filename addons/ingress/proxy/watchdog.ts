@@ -7,17 +7,16 @@ export interface Watched {
   expire(): void;
 }
 
-/** One timer for all deadlines: they move with every request, and are hardly ever reached. */
+/** Checks all deadlines with one periodic timer, since they change on every request and rarely expire. */
 export class Watchdog {
-  /** Monotonic, and up to a sweep ahead: no deadline that is counted from it comes early. */
+  /** The monotonic time of the next sweep, so that deadlines computed from it never expire early. */
   now = 0;
   readonly watched = new Set<Watched>();
   #timer: Timer | undefined;
 
   constructor({ clock, timers }: Pick<Platform, "clock" | "timers">) {
     const sweep = () => {
-      // Deadlines are compared with the time that was due, so that after a long pause the bytes that arrived meanwhile
-      // are read first.
+      // Compare with the scheduled time, not the actual time, so that data received during a long pause is read first.
       for (const each of this.watched) if (each.deadline <= this.now) each.expire();
       this.now = clock.monotonic() + sweepMs;
       this.#timer = timers.schedule(sweepMs, sweep);

@@ -14,7 +14,7 @@ export class Wire {
   #out = new Uint8Array(bufferBytes);
   #start = 0;
   #end = 0;
-  /** This many buffered bytes are known to hold no terminator, so a head that comes byte by byte is searched once. */
+  /** The number of buffered bytes already searched for a terminator, so that a slow head is scanned only once. */
   #searched = 0;
   #filling: Promise<boolean> | null = null;
 
@@ -33,8 +33,8 @@ export class Wire {
   }
 
   /**
-   * Reads more; false when the connection has ended or broken. All who wait share one read, so the one that notices a
-   * silent peer's leaving is also the one that brings its next message.
+   * Reads more data, returning false on EOF or error. Concurrent callers share one read, so the read that watches for a
+   * disconnect also receives the next message.
    */
   fill(): Promise<boolean> {
     if (this.#filling !== null) return this.#filling;
@@ -57,7 +57,7 @@ export class Wire {
     return true;
   };
 
-  /** It did not end in order. */
+  /** Whether the connection ended with an error instead of EOF. */
   isBroken = false;
 
   readonly #broken = (): boolean => {
@@ -65,14 +65,14 @@ export class Wire {
     return false;
   };
 
-  /** A copy of what is buffered, `bytesMax` at most. */
+  /** Removes up to `bytesMax` bytes from the buffer and returns a copy. */
   take(bytesMax: number): Uint8Array {
     const count = Math.min(bytesMax, this.buffered);
     this.#searched = 0;
     return count === 0 ? emptyBytes : this.#in.slice(this.#start, this.#start += count);
   }
 
-  /** One line, or all lines up to an empty one, with their ends; null: not all there. @throws HttpError */
+  /** Takes one line or a whole head, including the CRLFs. Returns null if it is incomplete. @throws HttpError */
   takeText(what: "line" | "head", bytesMax: number): string | null {
     const [bytes, start] = [this.#in, this.#start];
     const end = Math.min(this.#end, start + bytesMax);
@@ -88,7 +88,7 @@ export class Wire {
     return null;
   }
 
-  /** One write; wait for it before the next. */
+  /** Sends the parts in a single write. Await it before calling again. */
   send(before: string, bytes: Uint8Array = emptyBytes, after = ""): Promise<void> {
     if (before === "") return this.connection.write(bytes);
     const length = before.length + bytes.length + after.length;
@@ -100,7 +100,7 @@ export class Wire {
     return this.connection.write(out.subarray(0, length));
   }
 
-  /** The connection from here on, beginning with what is buffered. */
+  /** Returns the connection as a raw byte stream that starts with the buffered bytes. */
   rest(onRead: () => void): ByteConnection {
     const { connection } = this;
     return {

@@ -14,7 +14,7 @@ export interface CollectorConfig {
   readonly node: string;
   readonly directory: string;
   readonly output: Output;
-  /** Null: it does not listen. */
+  /** The forward protocol listener, or null to disable it. */
   readonly forward: ForwardOptions | null;
 }
 
@@ -24,7 +24,7 @@ export type CollectorDeps = Pick<Platform, "clock" | "timers" | "random" | "netw
   readonly gunzip: Gunzip;
 };
 
-/** Brings containers' logs, and what is forwarded to it, to an output. */
+/** Starts a collector that ships container logs and forwarded records to an output. */
 export function startCollector(config: CollectorConfig, deps: CollectorDeps): Component {
   const stopping = new AbortController();
   const shipper = new Shipper(config.output, stopping.signal, deps);
@@ -75,10 +75,10 @@ export function startCollector(config: CollectorConfig, deps: CollectorDeps): Co
       pods.stop();
       timer?.cancel();
       await listener?.close();
-      // The queue is drained first, since entries that were forwarded without an acknowledgement exist nowhere else.
-      const patience = deps.timers.schedule(limits.drainMs, () => stopping.abort());
+      // Drain the queue first, because records forwarded without acknowledgement would otherwise be lost.
+      const drainTimer = deps.timers.schedule(limits.drainMs, () => stopping.abort());
       await shipper.idle();
-      patience.cancel();
+      drainTimer.cancel();
       stopping.abort();
       await Promise.all(followers.values().map((each) => each.end()));
       await positions?.save();
@@ -90,7 +90,7 @@ function containersOf({ metadata, status }: Readonly<Pod>) {
   return (status?.containerStatuses ?? []).map((each) => [`${metadata?.uid}/${each.name}`, each] as const);
 }
 
-/** With the statuses of all kinds of containers as one list. */
+/** Strips a pod to the fields that the collector needs, and merges all container statuses into one list. */
 function slim({ metadata, spec, status }: Pod): Pod {
   const { managedFields: _managed, annotations, ...kept } = metadata ?? {};
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};

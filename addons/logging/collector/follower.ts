@@ -21,15 +21,15 @@ interface Container {
   readonly status: ContainerStatus;
 }
 
-/** Reads one container's log through the API, over all its runs. */
+/** Follows one container's log through the API, across restarts. */
 export class Follower {
   readonly #key: string;
   readonly #deps: FollowerDeps;
-  /** Null: the pod has gone. */
+  /** The latest container state, or null once the pod is deleted. */
   #container: Container | null = null;
-  /** How far it has read, which is ahead of what is stored. */
+  /** The read position, which is ahead of the stored position. */
   #read: Position;
-  /** The state in which its log was last read to the end. */
+  /** The container state at the time its log was last read to the end. */
   #finished = "";
   #isWorking = false;
   #working = Promise.resolve();
@@ -45,7 +45,7 @@ export class Follower {
     if (!this.#isWorking) this.#working = this.#work();
   }
 
-  /** Resolves when the response in flight has ended, since it has the container's last lines. */
+  /** Stops following, and waits for the current response because it holds the container's last lines. */
   async end(): Promise<void> {
     this.#container = null;
     await this.#working;
@@ -66,7 +66,7 @@ export class Follower {
         await this.#readLog(container, "follow");
         [this.#finished, failures] = [now, 0];
       } catch (error) {
-        // One failure is usual: a pod ends before its status says so.
+        // Warn only on repeated failures, because a container exits before its status shows it.
         if (++failures === 3) {
           log.warn("cannot read a log", { pod: container.pod.metadata?.name, error: String(error) });
         }
@@ -78,7 +78,7 @@ export class Follower {
 
   async #readLog({ pod, status }: Container, which: "previous" | "follow"): Promise<void> {
     const query = new URLSearchParams({ container: status.name, timestamps: "true", [which]: "true" });
-    // In whole seconds, so some lines come again.
+    // sinceTime has one-second resolution, so some lines are read twice.
     if (this.#read.timeMs > 0) query.set("sinceTime", formatTime(this.#read.timeMs));
     const path = `/api/v1/namespaces/${pod.metadata?.namespace}/pods/${pod.metadata?.name}/log?${query}`;
     const response = await this.#deps.transport(path, {
@@ -89,7 +89,7 @@ export class Follower {
     });
     if (!response.ok) {
       const text = await response.text();
-      // The node no longer has a run that has ended.
+      // The node has already removed the log of this terminated container.
       if ([400, 404].includes(response.status) && (which === "previous" || !status.state?.running)) return;
       throw new Error(`status ${response.status}: ${text.slice(0, 200)}`);
     }

@@ -10,13 +10,12 @@ import type { Shipper } from "./shipper.ts";
 
 export interface ForwardOptions {
   readonly address: Address;
-  /** "": everybody may send. */
+  /** The key that senders must prove, or "" to accept any sender. */
   readonly sharedKey: string;
 }
 
 /**
- * Decompresses gzip of several members too, which Fluentd sends and DecompressionStream refuses. Throws beyond
- * `maxBytes`.
+ * Decompresses gzip, including Fluentd's multi-member form that DecompressionStream rejects. Throws above `maxBytes`.
  */
 export type Gunzip = (bytes: Uint8Array, maxBytes: number) => Uint8Array;
 
@@ -27,9 +26,9 @@ type Deps = Pick<Platform, "clock" | "timers" | "random" | "network" | "log"> & 
 
 const readBytes = 64 * 1024;
 
-/** Takes in Fluentd's forward protocol. A chunk is acknowledged when the output has it. */
+/** Serves Fluentd's forward protocol. A chunk is acknowledged once the output has stored it. */
 export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps): Promise<Listener> {
-  /** Bytes that each connection has sent and that are not yet with the shipper. */
+  /** The bytes buffered for each connection that have not reached the shipper yet. */
   const held = new Map<ByteConnection, number>();
 
   async function* valuesOf(connection: ByteConnection): AsyncGenerator<unknown> {
@@ -83,7 +82,9 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
   });
 }
 
-/** False: the other side went without a word, as probes do. @throws ForwardError */
+/**
+ * Runs the shared key handshake. Returns false if the peer closes without sending, as probes do. @throws ForwardError
+ */
 async function shakeHands(
   { sharedKey, nonce }: { sharedKey: string; nonce: string },
   values: AsyncGenerator<unknown>,
@@ -98,7 +99,7 @@ async function shakeHands(
   }
   const digestFor = async (name: Uint8Array) =>
     new Uint8Array(await crypto.subtle.digest("SHA-512", concatBytes([salt, name, utf8(nonce + sharedKey)]))).toHex();
-  // The nonce is good for one try, so the time that this comparison takes tells nothing.
+  // The nonce is single-use, so this comparison need not be constant-time.
   if (fromUtf8(shown) !== await digestFor(host)) {
     await send(["PONG", false, "shared_key mismatch", "", ""]);
     throw new ForwardError("the sender has another shared key");

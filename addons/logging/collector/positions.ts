@@ -2,11 +2,11 @@ import { dig, record, whole } from "../../../api/json_value.ts";
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { DiskError, type Platform } from "../../../platform/mod.ts";
 
-/** Up to where a container's log is stored. */
+/** The point up to which a container's log has been stored. */
 export interface Position {
   /** The time of the last line that was read. */
   readonly timeMs: number;
-  /** The restart count of the run that was being read. */
+  /** The restart count of the container instance that was being read. */
   readonly run: number;
 }
 
@@ -16,7 +16,7 @@ export interface Positions {
   save(): Promise<void>;
 }
 
-/** They only save work: without them every log is sent again from its beginning, under the same ids. */
+/** Loads the saved positions. They are only an optimization: without them, logs are resent with the same IDs. */
 export async function openPositions(
   directory: string,
   { disk, log }: Pick<Platform, "disk" | "log">,

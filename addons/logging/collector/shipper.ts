@@ -23,7 +23,7 @@ interface Batch {
 /** The bytes that an entry adds to a request beside its text and its origin. */
 const overhead = 160;
 
-/** Sends entries in order, one batch at a time, each until it is taken. What comes meanwhile is the next batch. */
+/** Sends entries in order, one batch at a time, retrying until it is accepted. New entries form the next batch. */
 export class Shipper {
   readonly #output: Output;
   readonly #deps: Deps;
@@ -39,8 +39,9 @@ export class Shipper {
   }
 
   /**
-   * Resolves when there is room for more, which may be before they are stored.
-   * @param entries of one origin @param stored is called when the output has them, and all that came before
+   * Queues entries and resolves when the queue has room, which may be before they are stored.
+   * @param entries must share one origin
+   * @param stored called once the output has stored these and all earlier entries
    */
   async ship(entries: readonly Entry[], stored: () => void): Promise<void> {
     const each = overhead + JSON.stringify(entries[0]?.origin.fields ?? {}).length;
@@ -50,7 +51,7 @@ export class Shipper {
     while (this.#queue.length * limits.batchLengthMax > limits.queueLengthMax) await this.#progress.promise;
   }
 
-  /** Resolves when all is stored, or given up after the stop. */
+  /** Resolves when all entries are stored, or have been abandoned after the stop signal. */
   async idle(): Promise<void> {
     await this.#working;
   }
@@ -73,7 +74,7 @@ export class Shipper {
     this.#working = null;
   }
 
-  /** False: it was stopped first. */
+  /** Sends entries with retries. Returns false if the shipper was stopped first. */
   async #deliver(entries: readonly Entry[]): Promise<boolean> {
     const { log, timers } = this.#deps;
     for (let failures = 0; entries.length > 0 && !this.#stopped.aborted; failures++) {
@@ -82,7 +83,7 @@ export class Shipper {
       if (refused > 0) log.error("dropping lines that the output rejected", { atMost: refused, reason });
       if (again.length === 0 && failures > 1) log.info("the output accepts lines again");
       entries = again;
-      // The first try again is at once: for lines that were made plainer, and for a connection that had gone stale.
+      // Retry immediately the first time, which handles simplified entries and stale connections.
       if (again.length === 0 || failures === 0) continue;
       if (failures === 1) log.warn("failed to send lines, will retry", { reason });
       const pauseMs = backoffMs(limits.retry, failures - 1);

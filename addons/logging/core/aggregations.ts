@@ -7,14 +7,14 @@ import { firstFields, isString, wholeField } from "./fields.ts";
 import type { Filter } from "./filter.ts";
 import { compileQuery } from "./query.ts";
 
-/** Is shown every line that matches, in any order. */
+/** Receives every matching line, in any order. */
 export interface Aggregator {
   add(line: Line): void;
   result(): Json;
 }
 
-/** An aggregation that was read: each bucket above it gets an aggregator of its own. */
-type Begin = () => Aggregator;
+/** A parsed aggregation. It creates a separate aggregator for each parent bucket. */
+type AggregatorFactory = () => Aggregator;
 
 interface Bucket extends Aggregator {
   count: number;
@@ -22,12 +22,12 @@ interface Bucket extends Aggregator {
 
 interface Context {
   readonly nowMs: number;
-  /** Counts one more thing that is kept in memory, or one more bucket of the answer. */
+  /** `hold` counts a value against the memory limit, and `show` counts a bucket against the response limit. */
   hold(): void;
   show(): void;
 }
 
-/** @throws Refusal, and so do the aggregator's methods */
+/** Parses the `aggs` of a search. @throws Refusal, as do the returned aggregator's methods */
 export function readAggregations(given: unknown, nowMs: number): Aggregator {
   function counter(max: number): () => void {
     let count = 0;
@@ -38,14 +38,14 @@ export function readAggregations(given: unknown, nowMs: number): Aggregator {
   return readAll(given, { nowMs, hold: counter(limits.heldValuesMax), show: counter(limits.bucketsMax) }, 0)();
 }
 
-function readAll(given: unknown, context: Context, depth: number): Begin {
+function readAll(given: unknown, context: Context, depth: number): AggregatorFactory {
   if (depth > limits.depthMax) throw illegal(`aggregations may be ${limits.depthMax} levels deep`);
   const named = Object.entries(objectOf(given ?? {}, "aggs"))
     .map(([name, each]) => ({ name, begin: readOne(objectOf(each, name), context, depth) }));
   return () => together(named, context);
 }
 
-function together(named: readonly { name: string; begin: Begin }[], context: Context): Aggregator {
+function together(named: readonly { name: string; begin: AggregatorFactory }[], context: Context): Aggregator {
   named.forEach(context.hold);
   const all = named.map(({ name, begin }) => ({ name, aggregator: begin() }));
   return {
@@ -54,7 +54,11 @@ function together(named: readonly { name: string; begin: Begin }[], context: Con
   };
 }
 
-function readOne({ aggs, aggregations = aggs, meta: _meta, ...rest }: Json, context: Context, depth: number): Begin {
+function readOne(
+  { aggs, aggregations = aggs, meta: _meta, ...rest }: Json,
+  context: Context,
+  depth: number,
+): AggregatorFactory {
   const [kind, body] = onlyEntry(rest, "aggregation");
   const beginInner = readAll(aggregations, context, depth + 1);
   function bucket(): Bucket {
@@ -109,9 +113,9 @@ function readOne({ aggs, aggregations = aggs, meta: _meta, ...rest }: Json, cont
   }
 }
 
-/** A field's values over indices that each have their own mapping. */
+/** Reads one field's values across indices that may have different mappings. */
 class Column {
-  /** In the last index that had it. */
+  /** The field's type in the last index that had it. */
   type: FieldType | undefined;
   readonly #fields = new Map<Fields, Field | undefined>();
   readonly #find: (fields: Fields) => Field | undefined;
@@ -131,7 +135,7 @@ class Column {
     return field === undefined ? [] : line.values(field);
   }
 
-  /** Undefined where the value says it itself. */
+  /** Formats a date or boolean value. Returns undefined for types that need no string form. */
   text(value: Value): string | undefined {
     if (typeof value === "string") return undefined;
     return this.type === "date" ? dateText(value) : this.type === "boolean" ? String(value === 1) : undefined;
@@ -142,7 +146,7 @@ export function compareValues(a: Value, b: Value): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-function terms(given: Json, bucket: () => Bucket, inner: Json): Begin {
+function terms(given: Json, bucket: () => Bucket, inner: Json): AggregatorFactory {
   const column = new Column(given, "any");
   const [size, least] = [countOf(given.size ?? 10, "size"), countOf(given.min_doc_count ?? 1, "min_doc_count")];
   const missing = listOf(given.missing).map((each) => typeof each === "number" ? each : textOf(each, "missing"));
@@ -178,7 +182,7 @@ function terms(given: Json, bucket: () => Bucket, inner: Json): Begin {
   };
 }
 
-function dateHistogram(given: Json, bucket: () => Bucket, { nowMs }: Context): Begin {
+function dateHistogram(given: Json, bucket: () => Bucket, { nowMs }: Context): AggregatorFactory {
   const column = new Column(given, "numbers");
   const dates = dateOptions(given);
   const calendar = calendarUnit(textOf(given.calendar_interval ?? given.interval ?? "", "calendar_interval"));
@@ -187,7 +191,7 @@ function dateHistogram(given: Json, bucket: () => Bucket, { nowMs }: Context): B
     throw illegal("[date_histogram] needs a fixed_interval such as 30s, or a calendar_interval such as 1d");
   }
   const least = countOf(given.min_doc_count ?? 0, "min_doc_count");
-  // Lines come in the order of time, so most lie in the span of the one before.
+  // Lines arrive in time order, so most fall in the same interval as the previous one.
   let span: Span = { from: 1, to: 0 };
   const around = (ms: number) => ms >= span.from && ms <= span.to ? span : span = spanAround(ms, unit, dates.zone);
   const bounds = Object.values(objectOf(given.extended_bounds ?? {}, "extended_bounds", "min max"))
@@ -204,7 +208,7 @@ function dateHistogram(given: Json, bucket: () => Bucket, { nowMs }: Context): B
       result() {
         const ends = least > 0 ? [] : [...buckets.keys(), ...bounds].sort(compareValues);
         for (let key = ends[0] ?? 1; key <= (ends.at(-1) ?? 0); key = around(key).to + 1) {
-          // Each result counts against the limit of buckets, which ends a loop over years of milliseconds.
+          // result() counts against the bucket limit, which stops this loop on a huge range with a tiny interval.
           buckets.getOrInsertComputed(key, bucket).result();
         }
         const shown = [...buckets].filter(([, { count }]) => count >= least).sort(([a], [b]) => a - b);
@@ -214,10 +218,10 @@ function dateHistogram(given: Json, bucket: () => Bucket, { nowMs }: Context): B
   };
 }
 
-function filtered(query: unknown, bucket: () => Bucket, { nowMs }: Context): Begin {
+function filtered(query: unknown, bucket: () => Bucket, { nowMs }: Context): AggregatorFactory {
   const filters = new Map<Fields, Filter>();
   const compile = (fields: Fields) => compileQuery(query, fields, nowMs);
-  // A mistake is reported even if no line comes.
+  // Compile once up front, so that an invalid query is reported even if no line matches.
   compile(firstFields());
   return () => {
     const passed = bucket();
@@ -228,7 +232,7 @@ function filtered(query: unknown, bucket: () => Bucket, { nowMs }: Context): Beg
   };
 }
 
-function cardinality(column: Column, context: Context): Begin {
+function cardinality(column: Column, context: Context): AggregatorFactory {
   return () => {
     const seen = new Map<Value, void>();
     return {
@@ -238,7 +242,7 @@ function cardinality(column: Column, context: Context): Begin {
   };
 }
 
-function statistics(column: Column, wanted: "count" | "min" | "max" | "sum" | "avg" | "stats"): Begin {
+function statistics(column: Column, wanted: "count" | "min" | "max" | "sum" | "avg" | "stats"): AggregatorFactory {
   return () => {
     let [count, sum, min, max] = [0, 0, Infinity, -Infinity];
     return {

@@ -5,17 +5,19 @@ import { illegal, objectOf, oneOf, onlyEntry, parseObject, Refusal, textOf } fro
 export interface Write {
   readonly action: "create" | "index" | "update" | "delete";
   readonly index: string;
-  /** Null: the store gives it one. */
+  /** The document ID, or null to have the store generate one. */
   readonly id: string | null;
   readonly source: string;
 }
 
-/** The arrival of what was stored, or why it was not. */
+/** The stored document's sequence number, or the error. */
 export type BulkItemResult = number | Refusal;
 
 export const oneShard = { total: 1, successful: 1, failed: 0 };
 
-/** The body of `_bulk`. Documents are read later, since a bad one spoils only its own item. @throws Refusal */
+/**
+ * Parses a `_bulk` body. Documents are parsed later, so that an invalid one fails only its own item. @throws Refusal
+ */
 export function readBulk(body: string, defaultIndex: string): Write[] {
   if (!body.endsWith("\n")) throw illegal("a bulk request must end with a newline");
   const writes: Write[] = [];
@@ -45,7 +47,7 @@ export function checkWrite({ action, id }: Write): void {
   }
 }
 
-/** An id that the store gives takes no room. */
+/** Derives a generated ID from the sequence number, so that the ID need not be stored. */
 export function idOfArrival(arrival: number): string {
   return `~${arrival}`;
 }

@@ -6,16 +6,16 @@ import { countOf, illegal, listOf, objectOf, Refusal, textOf } from "./errors.ts
 import { firstFields, flatten, readMapping, withTypes } from "./fields.ts";
 import { wildcard } from "./words.ts";
 
-/** All that the store knows beside its lines: indices, templates and lifecycle policies. */
+/** The store's metadata: indices, templates and lifecycle policies. */
 
 export interface Index {
   readonly name: string;
-  /** Names its files, and is never used again. */
+  /** A number that names the index's files and is never reused. */
   readonly number: number;
   readonly fields: Fields;
   /** The index's `index.lifecycle.name`, or "". */
   readonly policy: string;
-  /** Made by a write: it goes with its last line. */
+  /** The index was auto-created by a write, and is deleted with its last line. */
   readonly isImplicit: boolean;
 }
 
@@ -24,10 +24,10 @@ export type SettingsKind = "_index_template" | "_template" | "_ilm/policy";
 
 export interface Catalogue {
   readonly indices: Map<string, Index>;
-  /** Templates and lifecycle policies, under the name that the stored file has for them. */
+  /** Templates and lifecycle policies. The property name is part of the stored format. */
   readonly shelves: Readonly<Record<SettingsKind, Map<string, Json>>>;
   nextIndex: number;
-  /** At least: segments may know of later ones. */
+  /** A lower bound for the next sequence number. Segments may contain higher ones. */
   nextArrival: number;
 }
 
@@ -37,7 +37,7 @@ interface Stored extends Pick<Catalogue, "nextIndex" | "nextArrival"> {
   readonly shelves: Partial<Record<SettingsKind, [string, Json][]>>;
 }
 
-/** @param text null: of a new store */
+/** @param text the stored catalogue, or null for a new store */
 export function readCatalogue(text: string | null): Catalogue {
   const { format, indices, shelves, ...counters }: Stored = text === null
     ? { format: 1, indices: [], shelves: {}, nextIndex: 1, nextArrival: 0 }
@@ -58,7 +58,10 @@ export function catalogueText(catalogue: Catalogue): string {
   return JSON.stringify({ format: 1, ...catalogue }, (_, value) => value instanceof Map ? [...value] : value);
 }
 
-/** Adds an index as its templates say. @param given its own `mappings` and `settings`; null: a write makes it */
+/**
+ * Adds an index and applies matching templates.
+ * @param given its own `mappings` and `settings`, or null if a write is auto-creating it
+ */
 export function addIndex(catalogue: Catalogue, name: string, given: Json | null): Index {
   if (!/^(?![-_+]|\.\.?$)[^\p{Lu}\p{C}\s\\/*?"<>|,#:]{1,255}$/u.test(name)) {
     const rule = 'must be in lower case, not begin with - _ +, and have none of \\ / * ? " < > | , # : or blanks';
@@ -71,7 +74,7 @@ export function addIndex(catalogue: Catalogue, name: string, given: Json | null)
   const fitting = (kind: SettingsKind, rank: string) =>
     [...catalogue.shelves[kind].values()].filter((each) => patternsOf(each).some((fits) => fits(name)))
       .sort((a, b) => Number(a[rank] ?? 0) - Number(b[rank] ?? 0));
-  // The first of the composable ones alone, or else all of the older kind.
+  // Apply the highest-priority composable template, or else all matching legacy templates.
   const composable = fitting("_index_template", "priority").at(-1);
   const layers = [...composable ? [record(composable.template)] : fitting("_template", "order"), given ?? {}];
   const index = { name, ...definitionOf(layers), number: catalogue.nextIndex++, isImplicit: given === null };
@@ -79,7 +82,7 @@ export function addIndex(catalogue: Catalogue, name: string, given: Json | null)
   return index;
 }
 
-/** Later layers win. */
+/** Merges mappings and settings. Later layers override earlier ones. */
 function definitionOf(layers: readonly Json[]): Pick<Index, "fields" | "policy"> {
   if (layers.some(({ aliases }) => Object.keys(record(aliases)).length > 0)) {
     throw illegal("[aliases] are not supported");
@@ -91,12 +94,12 @@ function definitionOf(layers: readonly Json[]): Pick<Index, "fields" | "policy">
   };
 }
 
-/** Checks a template or a policy now, so that no write is refused for it later. */
+/** Validates and stores a template or policy, so that it cannot make later writes fail. */
 export function putSettings({ shelves }: Catalogue, kind: SettingsKind, name: string, body: Json): void {
   if (shelves[kind].size >= namesMax && !shelves[kind].has(name)) {
     throw illegal(`[${kind}] may have ${namesMax} entries`);
   }
-  // Refuses what is too deep to be written again.
+  // This throws if the body is nested too deeply to be serialized again.
   flatten(body);
   if (kind === "_ilm/policy") {
     objectOf(dig(body, "policy", "phases"), "policy.phases");
@@ -110,7 +113,7 @@ export function putSettings({ shelves }: Catalogue, kind: SettingsKind, name: st
   shelves[kind].set(name, { ...body, index_patterns: listOf(body.index_patterns) });
 }
 
-/** Undefined: the policy has no delete phase. */
+/** Returns the age at which a policy deletes data, or undefined if it has no delete phase. */
 export function deletesAfterMs(policy: Json | undefined): number | undefined {
   const phase = dig(policy, "policy", "phases", "delete");
   return dig(phase, "actions", "delete") === undefined
@@ -118,7 +121,10 @@ export function deletesAfterMs(policy: Json | undefined): number | undefined {
     : intervalMs(dig(phase, "min_age") ?? "0s", "min_age");
 }
 
-/** `logstash-*,audit,-logstash-2026.01.*` @param mayMiss a name without a pattern need not be there */
+/**
+ * Resolves an index expression such as `logstash-*,audit,-logstash-2026.01.*`.
+ * @param mayMiss ignore literal names that do not exist
+ */
 export function findIndices({ indices }: Catalogue, names: string, mayMiss: boolean): Index[] {
   const found = new Set<Index>();
   for (const name of (names === "" || names === "_all" ? "*" : names).split(",", namesMax)) {

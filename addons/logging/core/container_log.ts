@@ -5,9 +5,7 @@ import { crc32c } from "../../../base/crc32c.ts";
 import { lineFieldsMax, lineLengthMax } from "../limits.ts";
 import type { Entry, Origin } from "../types.ts";
 
-/**
- * The fields have the names that Fluent Bit and Fluentd give them, since people's searches and dashboards use those.
- */
+/** Returns a container's log metadata, with the field names of Fluent Bit and Fluentd that existing dashboards use. */
 export function originOf({ metadata, spec }: Readonly<Pod>, container: { name: string; image?: string }): Origin {
   const { namespace = "", name = "", uid, labels = {} } = metadata ?? {};
   const node = spec?.nodeName ?? "";
@@ -30,15 +28,15 @@ export function originOf({ metadata, spec }: Readonly<Pod>, container: { name: s
 const stamp = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d) /;
 
 /**
- * Reads one answer of `pods/log?timestamps=true`. However that is cut into pieces, and from whichever second it begins,
- * a line gets the same id: of its container, its time, its place among the lines of that time, and its text.
+ * Parses one `pods/log?timestamps=true` response. A line's ID derives from its container, timestamp, position among
+ * lines with that timestamp, and text, so it does not depend on chunking or on `sinceTime`.
  */
 export class ContainerLog {
   readonly #origin: Origin;
   readonly #idStart: string;
   #held = "";
   /** Whether the buffered text continues a line that was too long. */
-  #goesOn = false;
+  #isContinuation = false;
   #stamp = "";
   #secondMs = NaN;
   #nanos = 0;
@@ -59,24 +57,24 @@ export class ContainerLog {
         this.#held = all.slice(at);
         return entries;
       }
-      // Not between the halves of a character.
+      // Do not split a surrogate pair.
       const end = isLong
         ? at + lineLengthMax - ((all.codePointAt(at + lineLengthMax - 1) ?? 0) > 0xffff ? 1 : 0)
         : feed;
       const entry = this.#entryOf(all.slice(at, end));
       if (entry !== null) entries.push(entry);
-      this.#goesOn = isLong;
+      this.#isContinuation = isLong;
       at = isLong ? end : end + 1;
     }
   }
 
-  /** The last words of a container need not end with a line feed. */
+  /** Flushes the last line, which may lack a newline. */
   end(): Entry[] {
     return this.#held === "" ? [] : this.push("\n");
   }
 
   #entryOf(line: string): Entry | null {
-    if (this.#goesOn || (this.#stamp !== "" && line.startsWith(this.#stamp))) this.#nanos++;
+    if (this.#isContinuation || (this.#stamp !== "" && line.startsWith(this.#stamp))) this.#nanos++;
     else {
       const [whole = "", second, fraction = "", zone] = stamp.exec(line) ?? [];
       [this.#stamp, this.#secondMs, this.#nanos] = [
@@ -85,11 +83,11 @@ export class ContainerLog {
         Number(fraction.padEnd(9, "0")),
       ];
     }
-    // A line without a time is a kubelet's own, such as its complaint about a file that has gone.
+    // Skip lines without a timestamp: they are kubelet messages, such as an error about a missing file.
     if (Number.isNaN(this.#secondMs)) return null;
-    const text = line.slice(this.#goesOn ? 0 : this.#stamp.length, line.endsWith("\r") ? -1 : undefined);
+    const text = line.slice(this.#isContinuation ? 0 : this.#stamp.length, line.endsWith("\r") ? -1 : undefined);
     const [timeMs, nanos] = [this.#secondMs + Math.floor(this.#nanos / 1e6), this.#nanos % 1e6];
-    // The time comes first, so that new ids lie side by side in a store's index.
+    // The time comes first, so that new IDs are adjacent in the store's index.
     const id = `${timeMs.toString(36)}${this.#idStart}-${nanos.toString(36)}-${checksum(text)}`;
     return { id, timeMs, nanos, text, fields: fieldsOf(text), origin: this.#origin };
   }
@@ -99,7 +97,7 @@ export function checksum(text: string): string {
   return crc32c(utf8(text)).toString(36);
 }
 
-/** Words, klog's letters and the numbers of pino and Bunyan. */
+/** Maps level names, klog letters, and pino and Bunyan numbers to a canonical level. */
 const levels = new Map(
   [
     "trace 10",
@@ -116,17 +114,17 @@ const levelInText =
 
 function fieldsOf(message: string): Json {
   const json = message.startsWith("{") ? tryJson(message) : {};
-  // As text, so that two programs cannot disagree on a field's type.
+  // Convert values to strings, so that two programs cannot conflict over a field's type.
   const simple = Object.entries(json).filter(([key, value]) => key !== "" && typeof value !== "object")
     .map(([key, value]) => [key, String(value)] as const);
   if (simple.length > 0) {
     const level = simple.find(([key]) => /^((log\.)?level|lvl|severity)$/.test(key))?.[1] ?? "";
     return { message, level: levels.get(level.toLowerCase()), json: withoutDots(simple.slice(0, lineFieldsMax)) };
   }
-  const said = message.slice(0, 120).matchAll(levelInText).map((found) =>
+  const levelMatches = message.slice(0, 120).matchAll(levelInText).map((found) =>
     levels.get(found.slice(1).join("").toLowerCase())
   );
-  return { message, level: said.find((level) => level !== undefined) };
+  return { message, level: levelMatches.find((level) => level !== undefined) };
 }
 
 function tryJson(text: string): Json {
@@ -137,7 +135,7 @@ function tryJson(text: string): Json {
   }
 }
 
-/** To Elasticsearch `app` is a value and `app.kubernetes.io/name` makes it an object, which cannot both be. */
+/** Replaces dots in keys, or Elasticsearch would map `app` as a value and `app.kubernetes.io/name` as an object. */
 function withoutDots(entries: readonly (readonly [string, string])[]): Json {
   return Object.fromEntries(entries.map(([key, value]) => [key.replaceAll(".", "_"), value]));
 }

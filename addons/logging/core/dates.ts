@@ -1,9 +1,9 @@
 import type { Span } from "../types.ts";
 import { illegal, textOf } from "./errors.ts";
 
-/** Dates as Elasticsearch reads them: ISO 8601, time since the epoch, and its date math. */
+/** Parses dates as Elasticsearch does: ISO 8601, epoch time and date math. */
 
-/** Until the year 2248: 43 bits, which leave 20 of a row's id to tell the lines of one millisecond apart. */
+/** Times use 43 bits (until the year 2248), leaving 20 bits of a row ID for lines within one millisecond. */
 export const allTime: Span = { from: -(2 ** 43), to: 2 ** 43 - 1 };
 
 const units = { y: "year", q: "quarter", M: "month", w: "week", d: "day", h: "hour", m: "minute", s: "second" };
@@ -27,7 +27,7 @@ export function dateOptions({ format = "epoch_millis", time_zone = "UTC" }: Reco
   return { zone, numberMs: names.includes("epoch_second") ? 1000 : 1, roundsUp: false };
 }
 
-/** Milliseconds since the epoch; NaN: it is no date. */
+/** Parses a date into milliseconds since the epoch. Returns NaN if it is invalid. */
 export function readDate(text: string, { zone, numberMs, roundsUp }: DateOptions = plainDates): number {
   if (/^-?\d{1,16}(\.\d+)?$/.test(text)) return Math.floor(Number(text) * numberMs);
   const [whole, time = "", offset] = iso.exec(text) ?? [];
@@ -42,7 +42,7 @@ export function readDate(text: string, { zone, numberMs, roundsUp }: DateOptions
   }
 }
 
-/** Also `now-1h`, `now/d` and `2026-01-01||+1M/d`. */
+/** Parses a date or a date math expression such as `now-1h`, `now/d` or `2026-01-01||+1M/d`. */
 export function dateMath(text: string, nowMs: number, options: DateOptions): number {
   const [, anchor, math] = /^(?:now|([^|]+)\|\|)((?:[+-]\d{0,9}[yMwdhHms]|\/[yMwdhHms]){0,8})$/.exec(text) ?? [];
   let at = math === undefined ? readDate(text, options) : nowMs;
@@ -56,22 +56,22 @@ export function dateMath(text: string, nowMs: number, options: DateOptions): num
   return at;
 }
 
-/** `1M` and `month` are "month". */
+/** Returns the unit of a calendar interval: "month" for both `1M` and `month`. */
 export function calendarUnit(text: string): string | undefined {
   return Object.entries(units).find(([letter, name]) => text === name || text === `1${letter}`)?.[1];
 }
 
-const fixedMs = new Map([["ms", 1], ["s", 1e3], ["m", 6e4], ["h", 36e5], ["d", 864e5]]);
+const msPerUnit = new Map([["ms", 1], ["s", 1e3], ["m", 6e4], ["h", 36e5], ["d", 864e5]]);
 
-/** `30s`, `7d` */
+/** Parses a fixed interval such as `30s` or `7d`. */
 export function intervalMs(value: unknown, what: string): number {
   const [, count, unit = ""] = /^(\d{1,9})([a-z]+)$/.exec(textOf(value, what)) ?? [];
-  const ms = fixedMs.get(unit);
+  const ms = msPerUnit.get(unit);
   if (ms === undefined) throw illegal(`[${what}] must be a time such as 30s or 7d, not [${value}]`);
   return Number(count) * ms;
 }
 
-/** The day, month and so on that a time lies in. @param unit of the calendar, or milliseconds on the zone's clocks */
+/** Returns the interval that contains `ms`. @param unit a calendar unit, or a length in milliseconds of local time */
 export function spanAround(ms: number, unit: string | number, zone: string): Span {
   if (unit === "hour" || unit === "minute" || unit === "second") unit = intervalMs(`1${unit[0]}`, unit);
   return inCalendar("date", () => {
@@ -92,7 +92,7 @@ export function spanAround(ms: number, unit: string | number, zone: string): Spa
 function fixedSpan(at: Temporal.ZonedDateTime, lengthMs: number): Span {
   const offsetMs = at.offsetNanoseconds / 1e6;
   const start = Math.floor((at.epochMilliseconds + offsetMs) / lengthMs) * lengthMs;
-  // A longer span may have a change to summer time inside it, and then each end has its own offset.
+  // An interval longer than an hour may span a DST change, so each end needs its own offset.
   const instant = (local: number) =>
     lengthMs <= 36e5
       ? local - offsetMs

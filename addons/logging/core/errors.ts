@@ -1,6 +1,6 @@
 import { isRecord, type Json } from "../../../api/json_value.ts";
 
-/** A refusal, with the status and the type that Elasticsearch's clients go by. */
+/** An error with the HTTP status and error type that Elasticsearch clients expect. */
 export class Refusal extends Error {
   override readonly name = "Refusal";
   readonly status: number;
@@ -26,7 +26,7 @@ export function unreadable(reason: string): Refusal {
   return new Refusal(400, "parsing_exception", reason);
 }
 
-/** For one of many, whose refusal is its own answer. */
+/** Returns a thrown Refusal as a value, for batch items that fail individually. */
 export function orRefusal<T>(work: () => T): T | Refusal {
   try {
     return work();
@@ -36,7 +36,7 @@ export function orRefusal<T>(work: () => T): T | Refusal {
   }
 }
 
-/** @param known its keys, separated by blanks: to pass over another would give a wrong answer without a word */
+/** @param known the allowed keys, space-separated. Ignoring an unknown key would silently give wrong results. */
 export function objectOf(value: unknown, what: string, known?: string): Json {
   if (!isRecord(value)) throw unreadable(`[${what}] must be an object`);
   const other = known && Object.keys(value).find((key) => !known.split(" ").includes(key));
@@ -76,7 +76,7 @@ export function oneOf<const T extends string>(value: unknown, what: string, choi
   return found;
 }
 
-/** Where a list is wanted, one item may stand alone. */
+/** Wraps a single value in an array, since Elasticsearch accepts either. */
 export function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : value === undefined ? [] : [value];
 }

@@ -12,11 +12,11 @@ import { tokenOf, unescaped, wildcard, wordsOf } from "./words.ts";
 export interface Scope {
   readonly fields: Fields;
   readonly nowMs: number;
-  /** Counts clauses against the query's bound. */
+  /** Counts clauses against the query's limit. */
   spend(clauses: number): void;
 }
 
-/** One word of a text as it is, or the whole value of another type. */
+/** Builds a term query: one unanalyzed word of a text field, or the whole value of any other field. */
 export function term(field: Field, text: string, scope: Scope): Filter {
   scope.spend(1);
   if (field.type === "date") return range(field, { gte: text, lte: text }, scope);
@@ -25,12 +25,12 @@ export function term(field: Field, text: string, scope: Scope): Filter {
   if (isIndexed(field, scope)) {
     return filterOf(test, `"${tokenOf(field, String(wanted))}"`, text.length < tokenLengthMax);
   }
-  // The full-text index has the words of `NAME.keyword`, and narrows the search.
+  // Narrow the search with the full-text index, which holds the words of `NAME.keyword`.
   const words = field.id < 0 ? nothing : phrase(field, text, false, scope);
   return words === nothing ? filterOf(test) : filterOf(test, words.match);
 }
 
-/** @param isOpen the last word may go on */
+/** @param isOpen treat the last word as a prefix */
 export function phrase(field: Field, text: string, isOpen: boolean, scope: Scope): Filter {
   const words = wordsOf(text);
   if (words.length === 0) return nothing;

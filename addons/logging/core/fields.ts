@@ -5,16 +5,16 @@ import { allTime, readDate } from "./dates.ts";
 import { illegal, objectOf, parseObject, Refusal, textOf } from "./errors.ts";
 import { everyLine, tokenOf, wordsOf } from "./words.ts";
 
-/** Mappings, and what they make of a document. */
+/** Field mappings and document indexing. */
 
 export const timeField: Field = { name: "@timestamp", type: "date", id: 0 };
-/** Decides who may read a line, so no template may change how it is matched. */
+/** Access control depends on this field, so templates may not change its type. */
 export const namespaceField: Field = { name: "kubernetes.namespace_name", type: "keyword", id: 1 };
 export const arrivalField: Field = { name: "_seq_no", type: "long", id: -1 };
 export const idField: Field = { name: "_id", type: "keyword", id: -2 };
 export const indexField: Field = { name: "_index", type: "keyword", id: -3 };
 
-/** Short names for queries, where an index has no field of that name. */
+/** Short field names for queries. A real field with the same name takes precedence. */
 const aliases = new Map([
   ["ns", namespaceField.name],
   ["namespace", namespaceField.name],
@@ -22,14 +22,14 @@ const aliases = new Map([
   ["container", "kubernetes.container_name"],
   ["node", "kubernetes.host"],
 ]);
-/** There is room for these however many fields other lines have brought. */
+/** These fields are indexed even after the field limit is reached. */
 const essential = new Set([...aliases.values(), "message", "level", "tag"]);
 
 export function firstFields(): Map<string, Field> {
   return new Map([timeField, namespaceField].map((each) => [each.name, each]));
 }
 
-/** Every text has its whole value as `NAME.keyword`, as under Elasticsearch's dynamic mapping. */
+/** Looks up a field. As with dynamic mapping in Elasticsearch, each text field also has a `NAME.keyword`. */
 export function findField(fields: Fields, name: string): Field | undefined {
   const found = [arrivalField, idField, indexField].find((each) => each.name === name) ?? fields.get(name) ??
     fields.get(aliases.get(name) ?? name);
@@ -38,7 +38,7 @@ export function findField(fields: Fields, name: string): Field | undefined {
   return whole && isString(whole) ? { ...whole, type: "keyword" } : undefined;
 }
 
-/** For sorting and aggregating, which take whole values. */
+/** Looks up a field for sorting or aggregation, and rejects analyzed text fields. */
 export function wholeField(fields: Fields, name: string): Field | undefined {
   const field = findField(fields, name);
   if (field?.type === "text") throw illegal(`[${name}] is text: sort and aggregate by [${name}.keyword]`);
@@ -51,7 +51,7 @@ export function isString({ type }: Field): boolean {
 
 export type Scalar = string | number | boolean;
 
-/** The values of a document by their names with dots, however it nests them. */
+/** Flattens a document into its values by dotted field name. */
 export function flatten(document: Json): Map<string, Scalar[]> {
   const found = new Map<string, Scalar[]>();
   function visit(value: unknown, name: string, depth: number): void {
@@ -68,7 +68,7 @@ export function flatten(document: Json): Map<string, Scalar[]> {
   return found;
 }
 
-/** NaN: it is not of that type. */
+/** Converts a value to a field type. Returns NaN if it cannot be converted. */
 export function valueOf(type: FieldType, given: Scalar): Value {
   const text = String(given);
   if (type === "text" || type === "keyword") return text;
@@ -83,11 +83,11 @@ export function valueOf(type: FieldType, given: Scalar): Value {
 
 export interface Indexed {
   readonly timeMs: number;
-  /** Separated by blanks. */
+  /** The tokens to index, separated by spaces. */
   readonly tokens: string;
 }
 
-/** Adds to `fields` what is new, unless the document is refused. One without a time gets `nowMs`. */
+/** Tokenizes a document and adds its new fields to `fields`, unless it is rejected. Its time defaults to `nowMs`. */
 export function indexDocument(source: string, fields: Map<string, Field>, nowMs: number): Indexed {
   if (source.length > limits.documentLengthMax) {
     throw malformed(`a document may have ${limits.documentLengthMax} characters`);
@@ -107,7 +107,7 @@ export function indexDocument(source: string, fields: Map<string, Field>, nowMs:
       if (field.id === timeField.id) timeMs = Number(value);
       else if (field.type === "text") {
         for (const word of wordsOf(String(value))) tokens += ` ${tokenOf(field, word)}`;
-        // No phrase reaches from one value into the next.
+        // Insert a separator token so that a phrase cannot match across values.
         if (values.length > 1) tokens += ` ${everyLine}`;
       } else if (field.type !== "date") tokens += ` ${tokenOf(field, String(value))}`;
     }
@@ -117,10 +117,10 @@ export function indexDocument(source: string, fields: Map<string, Field>, nowMs:
 }
 
 function guessType(name: string, value: Scalar | undefined): FieldType {
-  // These fields are keywords whatever their first value is, because a refused line is sent again with only them.
+  // These are always keywords, because the collector resends a rejected line with only these fields.
   if (/^(kubernetes\.|(level|tag|stream)$)/.test(name)) return "keyword";
   if (name === "message" || typeof value === "string") return "text";
-  // Not long: a first 0 would cut the fraction off all that follow.
+  // Use double, not long, or an initial 0 would truncate all later fractional values.
   return typeof value === "boolean" ? "boolean" : "double";
 }
 
@@ -133,7 +133,7 @@ const mappedTypes: readonly (readonly [FieldType, RegExp])[] = [
   ["boolean", /^boolean$/],
 ];
 
-/** The types that the `properties` of a mapping name. */
+/** Returns the field names and types in a mapping's `properties`. */
 export function readMapping(mapping: unknown, path: readonly string[] = []): [string, FieldType][] {
   if (path.length > limits.depthMax) throw illegal(`a mapping may be ${limits.depthMax} levels deep`);
   const { type = "object", properties = {} } = objectOf(mapping ?? {}, "mappings");
@@ -147,7 +147,7 @@ export function readMapping(mapping: unknown, path: readonly string[] = []): [st
   throw new Refusal(400, "mapper_parsing_exception", `the type [${type}] of field [${name}] is not supported`);
 }
 
-/** `fields` with those types. One that is there cannot change. */
+/** Returns a copy of `fields` with `types` added. Throws if an existing field's type would change. */
 export function withTypes(fields: Fields, types: Iterable<readonly [string, FieldType]>): Map<string, Field> {
   const all = new Map(fields);
   for (const [name, type] of types) {

@@ -6,16 +6,16 @@ import { everyLine } from "./words.ts";
 type Test = (line: Line) => boolean;
 
 /**
- * A query for one index, said twice: as a test of a line, and as what the index can find.
- * Invariant: `test` holds exactly for the lines that `match` finds within `time` and `arrivals`, and that pass `rest`.
+ * A compiled query for one index, in two forms: a predicate on lines and an index lookup. Invariant: `test` is true
+ * exactly for the lines that `match` finds within `time` and `arrivals` and that pass `rest`.
  */
 export interface Filter {
   readonly test: Test;
-  /** In the query language of FTS5. */
+  /** An FTS5 MATCH expression. */
   readonly match: string;
   readonly time: Span;
   readonly arrivals: Span;
-  /** Null: the index has said it all. */
+  /** The residual predicate, or null if the index lookup is exact. */
   readonly rest: Test | null;
 }
 
@@ -30,7 +30,7 @@ export const everything: Filter = {
 };
 export const nothing: Filter = { ...everything, test: () => false, match: "none" };
 
-/** @param match finds at least what passes @param isExact and no more */
+/** @param match must find a superset of the lines that pass `test` @param isExact it finds exactly those lines */
 export function filterOf(test: Test, match = everyLine, isExact = false): Filter {
   return { ...everything, test, match, rest: isExact ? null : test };
 }
@@ -69,7 +69,7 @@ export function not(filter: Filter): Filter {
   return isMatchAlone(filter) ? filterOf(test, `(${everyLine} NOT ${filter.match})`, true) : filterOf(test);
 }
 
-/** FTS5's parser has a stack for some thirty parentheses. A filter with more tests every line instead. */
+/** Falls back to a full scan if the filter is nested too deeply: FTS5's parser handles about 30 parentheses. */
 export function shallow(filter: Filter): Filter {
   let depth = 0;
   const isDeep = filter.match.match(/[()]/g)?.some((each) => (depth += each === "(" ? 1 : -1) > depthMax);

@@ -9,7 +9,7 @@ import { EventTime, ForwardError } from "./msgpack.ts";
 
 export interface ForwardMessage {
   readonly tag: string;
-  /** Pairs of a time and a record; in the packed modes their bytes. */
+  /** The [time, record] pairs, or their encoded bytes in the packed modes. */
   readonly events: readonly unknown[] | Uint8Array;
   readonly isCompressed: boolean;
   /** The chunk ID that the sender wants acknowledged, or "". */
@@ -39,9 +39,9 @@ export function readMessage(value: unknown): ForwardMessage | null {
 
 export interface Sending {
   readonly tag: string;
-  /** The same when the message is sent again. */
+  /** An ID that stays the same when the message is resent. */
   readonly id: string;
-  /** The sender has shown the shared key. Nobody else may say which pod a record is of, since that decides who reads it. */
+  /** The sender proved the shared key. Only such senders may set pod metadata, which controls read access. */
   readonly isTrusted: boolean;
   readonly nowMs: number;
 }
@@ -52,7 +52,7 @@ export function entriesOf(events: readonly unknown[], { tag, id, isTrusted, nowM
   return events.map((event, at) => {
     const [when, given] = items(event);
     if (!isRecord(given) || given instanceof Uint8Array) throw new ForwardError("a record must be a map");
-    // Fluent Bit may put metadata beside the time.
+    // Fluent Bit may send the time as a [time, metadata] pair.
     const time: unknown = Array.isArray(when) ? when[0] : when;
     const seconds = time instanceof EventTime ? time.seconds : time ?? 0;
     if (typeof seconds !== "number" || !(seconds >= 0 && seconds < 2 ** 32)) {
@@ -67,7 +67,7 @@ export function entriesOf(events: readonly unknown[], { tag, id, isTrusted, nowM
     const whole = JSON.stringify(given);
     const text = whole.slice(0, 4 * lineLengthMax);
     return {
-      // A chunk's id ought to be unique, but is the sender's to choose.
+      // Append a checksum, because the sender chooses the chunk ID and it may not be unique.
       id: `${id.replace(/[^!-~]/g, "_")}-${at}-${checksum(`${id} ${tag} ${seconds} ${nanos} ${text}`)}`,
       timeMs: Math.floor(seconds === 0 ? nowMs : seconds * 1000 + Math.floor(nanos / 1e6)),
       nanos: nanos % 1e6,

@@ -5,7 +5,7 @@ import { dateText } from "./dates.ts";
 import { illegal, listOf, objectOf, textOf } from "./errors.ts";
 import { wildcard } from "./words.ts";
 
-/** How a search wants its lines shown: `_source`, `fields` and what else it may ask of each hit. */
+/** Returns a function that formats a hit according to the search's `_source`, `fields` and related options. */
 export function hitWriter(request: Json): (line: Line, stored: ReturnType<Line["stored"]>) => Json {
   const { _source = true } = request;
   const { includes, excludes } = isRecord(_source)
@@ -16,14 +16,14 @@ export function hitWriter(request: Json): (line: Line, stored: ReturnType<Line["
     .map((each) => isRecord(each) ? each : { field: each });
   const isListed = patternsOf(listed.map(({ field }) => field));
 
-  /** Undefined: nothing of it is left. */
-  function picked(value: unknown, path: readonly string[], isInside: boolean): unknown {
+  /** Applies the `_source` includes and excludes. Returns undefined if nothing remains. */
+  function filterSource(value: unknown, path: readonly string[], isInside: boolean): unknown {
     const name = path.join(".");
     if (path.length > depthMax || unwanted.some((is) => is(name))) return undefined;
     const isWanted = isInside || wanted.some((is) => is(name));
     if (typeof value !== "object" || value === null || JsonText.isRawJSON(value)) return isWanted ? value : undefined;
     const left = Object.entries(value)
-      .map(([key, each]) => [key, picked(each, Array.isArray(value) ? path : [...path, key], isWanted)])
+      .map(([key, each]) => [key, filterSource(each, Array.isArray(value) ? path : [...path, key], isWanted)])
       .filter(([, each]) => each !== undefined);
     if (left.length === 0 && !isWanted) return undefined;
     return Array.isArray(value) ? left.map(([, each]) => each) : Object.fromEntries(left);
@@ -40,7 +40,8 @@ export function hitWriter(request: Json): (line: Line, stored: ReturnType<Line["
   }
 
   const isWhole = wanted.length + unwanted.length === 0;
-  const sourceOf = (text: string) => isWhole ? exactly(text) : picked(exactly(text), [], wanted.length === 0) ?? {};
+  const sourceOf = (text: string) =>
+    isWhole ? parseLossless(text) : filterSource(parseLossless(text), [], wanted.length === 0) ?? {};
   return (line, { id, source }) => ({
     _index: line.index,
     _id: id,
@@ -51,11 +52,11 @@ export function hitWriter(request: Json): (line: Line, stored: ReturnType<Line["
   });
 }
 
-/** JSON's access to source text, which the engine has and TypeScript's library does not declare. */
+/** Types for JSON.rawJSON, which V8 supports but TypeScript's library does not declare. */
 const JsonText = JSON as JSON & { rawJSON(text: string): unknown; isRawJSON(value: unknown): boolean };
 
-/** Ids of 64 bits come back with all their digits. */
-function exactly(source: string): unknown {
+/** Parses JSON without losing the precision of 64-bit integers. */
+function parseLossless(source: string): unknown {
   if (!/\d{16}/.test(source)) return JSON.parse(source);
   return JSON.parse(
     source,

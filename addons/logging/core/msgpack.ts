@@ -3,8 +3,9 @@ import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { depthMax, forwardBytesMax, forwardValuesMax } from "../limits.ts";
 
 /**
- * As much of MessagePack as the forward protocol takes. The library that the API uses is out of a built-in image's
- * reach, and this protocol puts bytes into strings. @see https://github.com/msgpack/msgpack/blob/master/spec.md
+ * The subset of MessagePack that the forward protocol needs. Built-in images cannot use the API server's library, and
+ * this protocol puts raw bytes in strings.
+ * @see https://github.com/msgpack/msgpack/blob/master/spec.md
  */
 
 export class ForwardError extends Error {
@@ -15,17 +16,17 @@ type Kind = "nil" | "boolean" | "unsigned" | "signed" | "float" | "small" | "byt
 
 interface Head {
   readonly kind: Kind;
-  /** Where its own bytes lie. Those of an extension begin with its type. */
+  /** The byte range of the payload. An extension's payload starts with its type. */
   readonly start: number;
   readonly end: number;
-  /** Values that follow and belong to it: two for each entry of a map. */
+  /** The number of nested values that follow. Each map entry counts as two. */
   readonly children: number;
 }
 
-/** Null: it has not all come. */
+/** Parses the header of the value at `at`. Returns null if it is incomplete. */
 function headAt(bytes: Uint8Array, at: number): Head | null {
   const first = bytes[at];
-  /** @param width of the length, in bytes */
+  /** @param width the size of the length field, in bytes */
   function head(kind: Kind, fixed: number, width = 0): Head | null {
     const start = at + 1 + width;
     if (start > bytes.length) return null;
@@ -50,7 +51,7 @@ function headAt(bytes: Uint8Array, at: number): Head | null {
   return head(first < 0xde ? "array" : "map", 0, 2 << (first & 1));
 }
 
-/** Cuts a stream into whole values, and looks at no byte twice however slowly they come. */
+/** Splits a byte stream into complete values, without rescanning bytes when more data arrives. */
 export class ValueSplitter {
   #buffer = new Uint8Array(0);
   #length = 0;
@@ -89,7 +90,7 @@ export class ValueSplitter {
   }
 }
 
-/** Fluentd's extension of type 0. */
+/** Fluentd's EventTime, MessagePack extension type 0. */
 export class EventTime {
   readonly seconds: number;
   readonly nanos: number;
@@ -101,8 +102,9 @@ export class EventTime {
 }
 
 /**
- * Values that follow each other. Strings and binaries are text inside a map, which makes records JSON, and bytes outside.
- * An integer that no number holds is text too. @throws ForwardError
+ * Decodes a sequence of values. Strings and binaries become strings inside a map, so that records are JSON, and bytes
+ * elsewhere. Integers too large for a number become strings.
+ * @throws ForwardError
  */
 export function decodeValues(bytes: Uint8Array): unknown[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

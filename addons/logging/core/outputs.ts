@@ -1,27 +1,27 @@
 import { dig, isRecord, items, whole } from "../../../api/json_value.ts";
 import type { Entry, Origin } from "../types.ts";
 
-/** How entries are said to a log store, and what its answers mean. */
+/** Encodes entries for one kind of log store and interprets its responses. */
 export interface Protocol {
   readonly path: string;
   readonly contentType: string;
   body(entries: readonly Entry[], nowMs: number): string;
-  /** @throws Error: all must be sent again */
+  /** Interprets a response. @throws Error if the whole batch must be resent */
   verdict(entries: readonly Entry[], status: number, answer: string): DeliveryResult;
 }
 
 export interface DeliveryResult {
   readonly again: readonly Entry[];
-  /** How many will never be taken. */
+  /** The number of entries that were permanently rejected. */
   readonly refused: number;
-  /** Why, of both. */
+  /** The error behind `again` or `refused`. */
   readonly reason: string;
 }
 
 const allStored: DeliveryResult = { again: [], refused: 0, reason: "" };
 const dayMs = 86_400_000;
 
-/** Also of OpenSearch and of our store. `create` with an id makes it harmless to send a line again. */
+/** The bulk protocol, also used by OpenSearch and our store. `create` with an ID makes resending idempotent. */
 const elasticsearch: Protocol = {
   path: "/_bulk",
   contentType: "application/x-ndjson",
@@ -30,7 +30,7 @@ const elasticsearch: Protocol = {
     const times = new Map<number, string>();
     const timeText = (ms: number) => times.getOrInsertComputed(ms, () => new Date(ms).toISOString());
     return entries.map(({ id, timeMs, nanos, fields, origin }) => {
-      // A sender with a wrong clock must not make an index for every day there is.
+      // Use today's index for implausible times, so that a sender with a bad clock cannot create countless indices.
       const isPlausible = timeMs > nowMs - 90 * dayMs && timeMs < nowMs + dayMs;
       const index = `${origin.prefix}-${timeText(isPlausible ? timeMs : nowMs).slice(0, 10).replaceAll("-", ".")}`;
       const own = JSON.stringify({ "@timestamp": `${timeText(timeMs).slice(0, -1)}${sixDigits(nanos)}Z`, ...fields });
@@ -47,7 +47,7 @@ const elasticsearch: Protocol = {
       const code = whole(dig(results[at], "create", "status"));
       if (code === 201 || code === 409) continue;
       reason ||= JSON.stringify(results[at]).slice(0, 500);
-      const next = code === 400 ? plainer(entry) : entry;
+      const next = code === 400 ? simplified(entry) : entry;
       if (next === null) refused++;
       else again.push(next);
     }
@@ -55,8 +55,8 @@ const elasticsearch: Protocol = {
   },
 };
 
-/** Without the fields that a mapping may have another type for, or no room; null: it has none left. */
-function plainer(entry: Entry): Entry | null {
+/** Drops the fields that may conflict with the mapping or exceed its limit. Returns null if already done. */
+function simplified(entry: Entry): Entry | null {
   if (entry.isPlain) return null;
   const { origin } = entry;
   const { kubernetes } = origin.fields;
@@ -64,7 +64,7 @@ function plainer(entry: Entry): Entry | null {
   return { ...entry, fields: { message: entry.text }, origin: { ...origin, fields }, isPlain: true };
 }
 
-/** Loki keeps one of the lines that have the same labels, time and text. */
+/** Loki deduplicates lines with the same labels, timestamp and text. */
 const loki: Protocol = {
   path: "/loki/api/v1/push",
   contentType: "application/json",
@@ -76,7 +76,7 @@ const loki: Protocol = {
       })),
     }),
   verdict(entries, status, answer) {
-    // Lines too old or too long. It does not say how many, and would say the same again.
+    // Some lines were too old or too long. Loki does not report how many, and a retry would fail again.
     if (status === 400) return { again: [], refused: entries.length, reason: answer.slice(0, 500) };
     if (status !== 204 && status !== 200) throw failure(status, answer);
     return allStored;

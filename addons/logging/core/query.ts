@@ -29,7 +29,7 @@ function compile(query: unknown, scope: Scope, depth: number): Filter {
   const options = (known: string, of = body) => objectOf(of, kind, `${known} boost _name`);
   const inner = (queries: unknown) => listOf(queries).map((each) => compile(each, scope, depth + 1));
 
-  /** `{FIELD: VALUE}` or `{FIELD: {KEY: VALUE, ...}}` */
+  /** Parses `{FIELD: VALUE}` or `{FIELD: {KEY: VALUE, ...}}`. */
   function ofField(key: string, known: string, make: (field: Field, text: string, given: Json) => Filter): Filter {
     const [name, value] = onlyEntry(body, kind);
     const given = options(`${key} ${known}`, isRecord(value) ? value : { [key]: value });
@@ -129,7 +129,7 @@ function ofExpression(expression: Expression, given: Json, scope: Scope): Filter
 }
 
 function bool(must: Filter[], should: Filter[], mustNot: Filter[], minimum: unknown = 0): Filter {
-  const atLeast = Math.max(howMany(minimum, should.length), must.length === 0 && should.length > 0 ? 1 : 0);
+  const atLeast = Math.max(requiredMatches(minimum, should.length), must.length === 0 && should.length > 0 ? 1 : 0);
   return allOf([...must, anyOf(should, atLeast), ...mustNot.map(not)].filter((each) => each !== everything));
 }
 
@@ -143,10 +143,10 @@ function match(field: Field, text: string, given: Json, scope: Scope): Filter {
   if (type === "phrase" || type === "phrase_prefix") return phrase(field, text, type !== "phrase", scope);
   const words = wordsOf(text).map((word) => term(field, word, scope));
   const needsAll = oneOf(operator, "operator", ["and", "or"]) === "and";
-  return anyOf(words, Math.max(1, needsAll ? words.length : howMany(minimum_should_match, words.length)));
+  return anyOf(words, Math.max(1, needsAll ? words.length : requiredMatches(minimum_should_match, words.length)));
 }
 
-/** In any field that is named, or in any at all. Those that only a pattern names may be of a type that does not fit. */
+/** Matches in any of the named fields, or in all if none is named. Wildcard matches of the wrong type are skipped. */
 function inFields(names: readonly unknown[], { lenient }: Json, scope: Scope, make: (field: Field) => Filter): Filter {
   function tryIn(field: Field): Filter {
     const filter = orRefusal(() => make(field));
@@ -160,14 +160,14 @@ function inFields(names: readonly unknown[], { lenient }: Json, scope: Scope, ma
     if (field !== undefined) return lenient === true ? tryIn(field) : make(field);
     // An object exists when one of its fields does.
     const isNamed = wildcard(make === exists && !name.includes("*") ? `${name}.*` : name);
-    // A number would be read as a date too, and then every line would have to be looked at.
+    // Skip date fields: a number would also parse as a date and force a full scan.
     const fits = ({ name, type }: Field) => isNamed(name) && (type !== "date" || make === exists);
     return [...scope.fields.values()].filter(fits).map(tryIn);
   }));
 }
 
-/** `2`, `-1`, `75%` */
-function howMany(minimum: unknown, of: number): number {
+/** Evaluates a `minimum_should_match` value such as `2`, `-1` or `75%`. */
+function requiredMatches(minimum: unknown, of: number): number {
   const [, minus, number, percent] = /^(-?)(\d+)(%?)$/.exec(textOf(minimum, "minimum_should_match")) ?? [];
   if (number === undefined) throw illegal(`[minimum_should_match] must be a number or a percentage, not [${minimum}]`);
   const count = percent ? Math.floor(of * Number(number) / 100) : Number(number);

@@ -30,7 +30,9 @@ const patterns = {
   close: /\)/y,
 };
 
-/** As in Lucene, AND and OR have no precedence: each says of its two neighbours whether they are required. */
+/**
+ * Parses a query string. As in Lucene, AND and OR have no precedence: they mark their operands required or optional.
+ */
 export function parseQueryString(text: string, operator: "and" | "or"): Expression {
   let at = 0;
 

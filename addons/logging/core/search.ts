@@ -9,15 +9,15 @@ import { compileQuery } from "./query.ts";
 
 const known = "query from size sort search_after track_total_hits aggs aggregations timeout _source fields " +
   "docvalue_fields version seq_no_primary_term";
-/** Kibana and Grafana send these with every search. */
-const passedOver = "highlight stored_fields track_scores script_fields runtime_mappings";
+/** These options are accepted but ignored, because Kibana and Grafana send them with every search. */
+const ignoredOptions = "highlight stored_fields track_scores script_fields runtime_mappings";
 
 interface SortKey {
   readonly name: string;
   readonly sign: 1 | -1;
 }
 
-/** Null: the line has no such field, and comes last. */
+/** A line's sort values. Null marks a missing field and sorts last. */
 type Rank = readonly (Value | null)[];
 
 export interface Hit {
@@ -25,32 +25,32 @@ export interface Hit {
   readonly rank: Rank;
 }
 
-/** One search: is offered the lines that match, keeps the best, and says when more cannot change its answer. */
+/** The state of one search. It receives matching lines, keeps the top hits, and reports when scanning can stop. */
 export class Search {
   readonly query: unknown;
   readonly timeoutMs: number;
-  /** The order of time in which lines are best offered. */
+  /** The time order in which lines should be scanned. */
   readonly direction: 1 | -1;
   readonly #keys: readonly SortKey[];
   readonly #after: Rank | null;
   readonly #from: number;
   readonly #window: number;
-  /** -1: no total is wanted. */
+  /** The limit up to which hits are counted, or -1 if no total is requested. */
   readonly #countsTo: number;
   readonly #aggregator: Aggregator | null;
   #best: Hit[] = [];
-  /** The last hit of the full window, as of its last sorting. */
+  /** The lowest-ranked hit of a full window, as of the last sort. */
   #worst: Hit | undefined;
   #total = 0;
 
   /** @throws Refusal */
   constructor(request: Json, nowMs: number) {
     const { query = { match_all: {} }, aggs, aggregations = aggs, track_total_hits: counts = limits.countedHits } =
-      objectOf(request, "search", `${known} ${passedOver}`);
+      objectOf(request, "search", `${known} ${ignoredOptions}`);
     for (const key of ["script_fields", "runtime_mappings"]) {
       if (Object.keys(objectOf(request[key] ?? {}, key)).length > 0) throw illegal(`[${key}] are not supported`);
     }
-    // A mistake is reported even if there is no index.
+    // Compile now, so that an invalid query is reported even if no index exists.
     compileQuery(this.query = query, firstFields(), nowMs);
     this.timeoutMs = Math.min(limits.searchMs, intervalMs(request.timeout ?? "1d", "timeout"));
     this.#from = countOf(request.from ?? 0, "from");
@@ -67,19 +67,19 @@ export class Search {
     this.#aggregator = aggregations === undefined ? null : readAggregations(aggregations, nowMs);
   }
 
-  /** Whether a line of that time, or further in `direction`, may be among the hits or goes into an aggregation. */
+  /** Returns whether lines at `timeMs`, or beyond it in `direction`, can still affect the hits or aggregations. */
   wantsLines(timeMs: number): boolean {
     if (this.#aggregator !== null) return true;
     if (this.#worst === undefined || this.#keys[0]?.name !== timeField.name) return this.#window > 0;
     return this.direction * (timeMs - this.#worst.line.timeMs) <= 0;
   }
 
-  /** How many more matches are worth counting. */
+  /** The number of further matches that still need to be counted. */
   get uncounted(): number {
     return Math.max(0, this.#countsTo + 1 - this.#total);
   }
 
-  /** For matches that are not wanted as lines. */
+  /** Adds matches to the total without examining their lines. */
   count(matches: number): void {
     this.#total += matches;
   }

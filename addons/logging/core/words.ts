@@ -8,23 +8,23 @@ const run = String.raw`[${letter}\p{N}\p{M}_]+`;
 const joint = String.raw`(?<=${letter})[.:'’](?=${letter})|(?<=\d)[.,;'](?=\d)`;
 const word = new RegExp(`${ideograph}|${run}(?:(?:${joint})${run})*`, "gv");
 
-/** Close to Elasticsearch's standard analyzer (UAX #29): `10.0.0.1` and `db.local` are one word, `web-1` two. */
+/** Tokenizes like Elasticsearch's standard analyzer (UAX #29): `10.0.0.1` and `db.local` are one word, `web-1` two. */
 export function wordsOf(text: string): string[] {
   return text.toLowerCase().match(word) ?? [];
 }
 
-/** Beside letters and digits, what FTS5's tokenizer must leave in one piece. */
+/** The characters, besides letters and digits, at which FTS5's tokenizer must not split. */
 export const tokenCharacters = "%_./:-";
-/** Every line has it: FTS5 can only say "not" of something. */
+/** A token indexed for every line, because FTS5's NOT operator needs a left operand. */
 export const everyLine = "all";
 
-/** A word or a keyword of a field as FTS5 holds it. Nothing of a user's text is left that means something in a query. */
+/** Returns the FTS5 token for a field's word or keyword, escaping all characters that have meaning in a query. */
 export function tokenOf({ id }: Field, text: string): string {
   const escape = (each: string) => `%${each.charCodeAt(0).toString(36)}%`;
   return `${id}:${text.slice(0, tokenLengthMax).replace(/[^a-z0-9_./:\u0080-\ud7ff-]/g, escape)}`;
 }
 
-/** `*` is any text and `?` any character, unless a backslash precedes. Never slower than the two lengths multiplied. */
+/** Compiles a pattern with `*`, `?` and backslash escapes. Matching takes O(pattern length × text length). */
 export function wildcard(pattern: string): (text: string) => boolean {
   if (pattern.length > patternLengthMax) throw illegal(`a pattern may have ${patternLengthMax} characters`);
   const parts = pattern.match(/\\?./gs) ?? [];

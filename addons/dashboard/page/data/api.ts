@@ -13,7 +13,7 @@ export interface Asking {
   readonly signal?: AbortSignal;
 }
 
-/** Asks the dashboard's own server. @throws {ApiError} */
+/** Sends a request to the dashboard's own server. @throws {ApiError} */
 export async function ask<T>(path: string, { method, body, type, accept, signal }: Asking = {}): Promise<T> {
   const json = "application/json";
   const response = await fetch(path, {
@@ -30,14 +30,14 @@ export async function ask<T>(path: string, { method, body, type, accept, signal 
   return value as T;
 }
 
-/** Asks the Kubernetes API as the user. */
+/** Sends a request to the Kubernetes API as the signed-in user. */
 export function api<T>(path: string, asking?: Asking): Promise<T> {
   return ask<T>(`k8s${path}`, asking);
 }
 
 export type Query = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
-/** Empty values are left out. */
+/** Appends a query string, omitting empty values. */
 export function withQuery(path: string, query: Query): string {
   const given = Object.entries(query).flatMap(([name, value]) => value ? [[name, String(value)]] : []);
   return given.length === 0 ? path : `${path}?${new URLSearchParams(given)}`;
@@ -46,13 +46,13 @@ export function withQuery(path: string, query: Query): string {
 export interface Listening {
   readonly path: string;
   readonly accept?: string;
-  /** A message that the server sends to the pod as soon as it has reached it. */
+  /** A message that the server sends to the pod as soon as it has connected. */
   readonly first?: string;
   readonly signal: AbortSignal;
   onBytes(bytes: Uint8Array, socket: WebSocket): void;
 }
 
-/** Resolves at the end of the stream; rejects when it was refused or broke, or `onBytes` threw. */
+/** Reads a WebSocket stream to its end. Rejects if it is refused or interrupted, or if `onBytes` throws. */
 export function listen(route: "stream" | "exec", { signal, onBytes, ...query }: Listening): Promise<void> {
   const url = new URL(withQuery(route, query), location.href).href.replace(/^http/, "ws");
   const socket = new WebSocket(url, [socketProtocol, session.id]);

@@ -8,9 +8,9 @@ export interface Source {
   readonly path: string;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
-  /** The items are the rows of `kubectl get`. */
+  /** Requests Table rows, as `kubectl get` does, instead of objects. */
   readonly asTable?: boolean;
-  /** A revision of the store; null: now, and from now on. */
+  /** The store revision to list at, or null to follow the live state. */
   readonly at: number | null;
 }
 
@@ -20,14 +20,14 @@ export interface Column {
 }
 
 export interface Sink<T> {
-  /** A list begins: forget all. */
+  /** Called when a new list starts. The sink must discard its items. */
   reset(columns: readonly Column[]): void;
   put(item: T, isGone: boolean): void;
-  /** "": all is there, and up to date. */
+  /** Called with "" when the sink is fully synced, or with an error message. */
   settled(error: string): void;
 }
 
-interface Part<T> {
+interface ListPage<T> {
   readonly kind?: string;
   readonly apiVersion?: string;
   readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
@@ -46,20 +46,20 @@ export function atRevision(at: number | null): Query {
   return at === null ? {} : { resourceVersion: at, resourceVersionMatch: "Exact" };
 }
 
-/** List and watch until `signal` aborts, or the request proves wrong. Unlike an informer it keeps nothing. */
+/** Lists and watches until `signal` aborts or the request fails permanently. Unlike an informer, it has no cache. */
 export async function follow<T>(source: Source, sink: Sink<T>, signal: AbortSignal): Promise<void> {
   const { path, at, asTable, ...selectors } = source;
   const accept = asTable ? "application/json;as=Table;v=v1;g=meta.k8s.io,application/json" : "application/json";
   let version = "";
 
   async function list(): Promise<void> {
-    let part: Part<T> | undefined;
+    let part: ListPage<T> | undefined;
     do {
       const from = part === undefined ? atRevision(at) : { continue: part.metadata?.continue };
-      const next = await api<Part<T>>(withQuery(path, { ...selectors, ...from, limit: pageSize }), { accept, signal });
+      const next = await api<ListPage<T>>(withQuery(path, { ...selectors, ...from, limit: pageSize }), { accept, signal });
       if (part === undefined) sink.reset(next.columnDefinitions ?? []);
       part = next;
-      // The items of a list do not say what they are; those of a watch do.
+      // List items lack the apiVersion and kind that watch events carry.
       const type = { apiVersion: part.apiVersion, kind: part.kind?.replace(/List$/, "") };
       for (const item of part.rows ?? part.items?.map((each) => ({ ...type, ...each })) ?? []) sink.put(item, false);
     } while (part.metadata?.continue);
@@ -72,11 +72,11 @@ export async function follow<T>(source: Source, sink: Sink<T>, signal: AbortSign
     return listen("stream", {
       path: withQuery(path, { ...selectors, ...query }),
       accept,
-      // A frozen apiserver does not end it.
+      // The client needs its own timeout because a frozen apiserver never ends the watch.
       signal: AbortSignal.any([signal, AbortSignal.timeout((watchSeconds + 10) * 1000)]),
       onBytes(bytes) {
         for (const line of lines.push(bytes)) {
-          const { type, object } = parseExact(fromUtf8(line)) as { type: string; object: T & Part<T> };
+          const { type, object } = parseExact(fromUtf8(line)) as { type: string; object: T & ListPage<T> };
           if (type === "ERROR") throw errorFromBody(500, object);
           version = object.metadata?.resourceVersion || version;
           if (type === "BOOKMARK") continue;
@@ -90,7 +90,7 @@ export async function follow<T>(source: Source, sink: Sink<T>, signal: AbortSign
   while (!signal.aborted) {
     try {
       if (version === "") await list();
-      // A quiet watch would never say that the API is back, nor a refused WebSocket why.
+      // Probe with a list: an idle watch does not show recovery, and a refused WebSocket gives no reason.
       else if (isBroken) await api(withQuery(path, { ...selectors, limit: 1 }), { signal });
       isBroken = false;
       sink.settled("");

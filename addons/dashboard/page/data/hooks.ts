@@ -11,11 +11,11 @@ import type { Kind } from "./kinds.ts";
 export interface Scope {
   readonly identity: Identity;
   readonly kinds: readonly Kind[];
-  /** "": all. */
+  /** The selected namespace, or "" for all namespaces. */
   readonly namespace: string;
-  /** The revision that is shown; null: the present. */
+  /** The store revision being shown, or null for the live state. */
   readonly at: number | null;
-  /** Tells the user that something was done. */
+  /** Shows a confirmation message to the user. */
   say(text: string): void;
 }
 
@@ -27,7 +27,7 @@ export function useScope(): Scope {
   return scope;
 }
 
-/** An effect whose signal aborts when it is cleaned up. */
+/** Runs an effect with a signal that aborts on cleanup. */
 export function useTask(task: (signal: AbortSignal) => unknown, inputs: readonly unknown[]): void {
   useEffect(() => {
     const ended = new AbortController();
@@ -36,17 +36,17 @@ export function useTask(task: (signal: AbortSignal) => unknown, inputs: readonly
   }, inputs);
 }
 
-/** The last answer stays until the next has come. */
-export function useAnswer<T>(asking: (signal: AbortSignal) => Promise<T>, inputs: readonly unknown[]) {
+/** Fetches a value whenever `inputs` change. The previous result is kept until the new one arrives. */
+export function useAnswer<T>(fetchValue: (signal: AbortSignal) => Promise<T>, inputs: readonly unknown[]) {
   const [state, set] = useState<{ value?: T; error?: string }>({});
   useTask(async (signal) => {
-    const next = await asking(signal).then((value) => ({ value }), (error) => ({ error: messageOf(error) }));
+    const next = await fetchValue(signal).then((value) => ({ value }), (error) => ({ error: messageOf(error) }));
     if (!signal.aborted) set(next);
   }, inputs);
   return state;
 }
 
-/** Something that the user starts, and what became of it. */
+/** Tracks the busy and error state of an action that the user starts. */
 export function useAction() {
   const [state, set] = useState({ isBusy: false, error: "" });
   async function run(action: () => Promise<unknown>): Promise<void> {
@@ -56,7 +56,7 @@ export function useAction() {
   return { ...state, run };
 }
 
-/** Counts up every so often. */
+/** Returns a counter that increments every `periodMs` while the tab is visible. */
 export function useTick(periodMs: number): number {
   const [tick, set] = useState(0);
   useEffect(() => {
@@ -66,7 +66,7 @@ export function useTick(periodMs: number): number {
   return tick;
 }
 
-/** Whether to offer something; the API decides when it is tried. The past cannot be changed. */
+/** Returns whether the UI should offer an action; the API still enforces access. Past revisions are read-only. */
 export function useMay(resourceAttributes: ResourceAttributes): boolean {
   const { value } = useAnswer(
     (signal) => review<SelfSubjectAccessReview>("SelfSubjectAccessReview", { resourceAttributes }, signal),
@@ -80,7 +80,7 @@ export function review<T>(kind: string, spec: object, signal: AbortSignal): Prom
   return api<T>(`/apis/${apiVersion}/${kind.toLowerCase()}s`, { body: { apiVersion, kind, spec }, signal });
 }
 
-/** A row of a Table, or an object from a server that makes none. */
+/** A Table row, or a plain object if the server does not support Tables. */
 export type Row = KubeObject & { readonly cells?: readonly unknown[]; readonly object?: KubeObject };
 
 export function metadataOf(row: Row) {
@@ -103,7 +103,7 @@ export function useLive<T extends Row>(source: Source): Live<T> {
     function changed(): void {
       if (isDue) return;
       isDue = true;
-      // A view sorts all its items: the more there are, the less often.
+      // Views sort all their items on each update, so larger lists are updated less often.
       setTimeout(() => {
         isDue = false;
         if (!signal.aborted) set({ ...rest, items: [...all.values()] });

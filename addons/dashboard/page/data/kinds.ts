@@ -2,13 +2,13 @@ import type { APIGroupList, APIResourceList, ObjectMeta, ResourceRule } from "..
 import { api, withQuery } from "./api.ts";
 
 export interface Kind {
-  /** As kubectl names it: `pods`, `deployments.apps`. */
+  /** The name that kubectl uses, such as `pods` or `deployments.apps`. */
   readonly id: string;
   readonly group: string;
   readonly apiVersion: string;
   readonly resource: string;
   readonly kind: string;
-  /** `NetworkPolicies` */
+  /** The plural display name, such as `NetworkPolicies`. */
   readonly title: string;
   readonly shortNames: readonly string[];
   readonly namespaced: boolean;
@@ -19,7 +19,7 @@ export interface Kind {
 /** An extension apiserver that is down must not hold up the page. */
 const groupTimeoutMs = 10_000;
 
-/** Every kind that can be listed, in its group's preferred version or else the first that has it. */
+/** Returns every listable kind, in its group's preferred version or else the first version that has it. */
 export async function discover(): Promise<Kind[]> {
   const { groups } = await api<APIGroupList>("/apis");
   const versions = groups.flatMap(({ preferredVersion, versions }) => [preferredVersion ?? [], versions].flat());
@@ -64,12 +64,12 @@ export function corePath(resource: string, place?: ObjectKey): string {
   return pathOf({ apiVersion: "v1", resource, namespaced: true }, place);
 }
 
-/** The page's own address of a list or an object. */
+/** Returns the dashboard link to a list or an object. */
 export function linkTo(id: string, { namespace, name }: ObjectKey = {}, tab = ""): string {
   return withQuery(`#/${id}`, { namespace, name, tab });
 }
 
-/** @param rules null: not known */
+/** @param rules the user's RBAC rules, or null if they are unknown */
 export function mayList({ group, resource }: Kind, rules: readonly ResourceRule[] | null): boolean {
   const has = (list: readonly string[] | undefined, word: string) => list?.includes(word) || list?.includes("*");
   return rules?.some((rule) =>

@@ -3,10 +3,10 @@ import type { CensusNews, CensusOrder } from "../census_worker.ts";
 import { session } from "../data/api.ts";
 import { naturally } from "../ui/words.ts";
 
-/** The page's copy of the census. It outlives the map, so that coming back to it does not list every pod again. */
+/** The page's copy of the census. It outlives the map view, so that reopening the map does not relist pods. */
 export class CensusFeed {
   readonly #cells = new Map<string, Cell>();
-  /** In the map's order. Cells change in place; the array is new when a node comes or goes. */
+  /** The cells in display order. They are mutated in place; the array is replaced when nodes are added or removed. */
   nodes: readonly Cell[] = [];
   totals = noTotals();
   news: CensusNews = { cells: [], errors: { nodes: null, pods: null }, changesPerSecond: 0 };
@@ -21,7 +21,7 @@ export class CensusFeed {
     this.#worker = new Worker("census_worker.js", { type: "module" });
     let isFirst = true;
     this.#worker.onmessage = ({ data }: MessageEvent<CensusNews>) => {
-      // The old picture stays until there is a new one.
+      // Keep showing the previous data until the new worker has some.
       if (isFirst && data.errors.nodes === null && data.cells.length === 0) return;
       this.#take(data, isFirst);
       isFirst = false;

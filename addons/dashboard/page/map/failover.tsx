@@ -93,7 +93,7 @@ function Outcome({ outcome }: Pick<Trial, "outcome">) {
 
 const margin = { left: 48, bottom: 18, top: 6 };
 
-/** Each request as a dot: when it was due, and how long it took on a logarithmic scale. */
+/** Plots each request as a dot: its scheduled time against its latency on a logarithmic scale. */
 function Plot({ trial: { requests, marks, elapsedMs, outcome } }: { trial: Trial }) {
   const { ref, width, height } = useSize();
   const spanMs = Math.max(outcome === null ? 4_000 : 1_000, elapsedMs);

@@ -10,7 +10,7 @@ import { age, count, naturally, t } from "../ui/words.ts";
 /** A cluster that serves this kind is the hub of a federation. */
 export const memberKind = "clusters.cluster.karmada.io";
 
-/** What is shown of a Cluster. */
+/** The fields of a Cluster that the page displays. */
 interface Member extends KubeObject {
   readonly spec?: { readonly zones?: string[]; readonly taints?: Taint[] };
   readonly status?: {
@@ -25,7 +25,7 @@ interface Target {
   readonly replicas?: number;
 }
 
-/** What is shown of a ResourceBinding. */
+/** The fields of a ResourceBinding that the page displays. */
 interface Binding extends KubeObject {
   readonly spec: {
     readonly resource: ObjectReference;
@@ -102,7 +102,7 @@ function unmetConditions({ status }: Binding): string[] {
   return status?.conditions?.filter((each) => each.status === "False").map(({ message }) => message) ?? [];
 }
 
-/** A row for each object and a column for each member. What moves or has a problem comes first, then the workloads. */
+/** Renders a row per object and a column per member. Evicting or failing objects come first, then workloads. */
 function Placements({ members }: { members: readonly Member[] }) {
   const { namespace, at } = useScope();
   const { items, isLoading, error } = useLive<Binding>({ path: pathOf(bindings, { namespace }), at });
@@ -116,7 +116,7 @@ function Placements({ members }: { members: readonly Member[] }) {
   const rows = shown.map((binding) => [
     <Reference key="object" to={binding.spec.resource} />,
     binding.metadata?.namespace,
-    ...members.map((member) => <Share key={nameOf(member)} binding={binding} member={member} />),
+    ...members.map((member) => <MemberReplicas key={nameOf(member)} binding={binding} member={member} />),
     unmetConditions(binding).join(" "),
   ]);
   const more = items.length > shown.length && <small>{t("{0} of {1}", shown.length, items.length)}</small>;
@@ -130,8 +130,8 @@ function Placements({ members }: { members: readonly Member[] }) {
   );
 }
 
-/** Ready and assigned replicas in one member. Of a member that is not Ready only the assigned ones are known. */
-function Share({ binding: { spec, status }, member }: { binding: Binding; member: Member }) {
+/** Renders the ready and assigned replicas in one member. The ready count is unknown if the member is not Ready. */
+function MemberReplicas({ binding: { spec, status }, member }: { binding: Binding; member: Member }) {
   const name = nameOf(member);
   const assigned = spec.clusters?.find((each) => each.name === name);
   const isRequired = spec.requiredBy?.some(({ clusters }) => clusters?.some((each) => each.name === name));

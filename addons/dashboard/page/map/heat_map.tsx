@@ -17,7 +17,7 @@ export function HeatMap({ feed: { nodes, news } }: { feed: CensusFeed }) {
   const { ref, ...size } = useSize();
   const canvas = useRef<HTMLCanvasElement>(null);
   const painter = useRef<HeatPainter | null>(null);
-  // In steps, so that one pod more seldom colours every node anew.
+  // Round the scale up to a multiple of 10, so that one more pod rarely recolours every node.
   const fullest = useMemo(
     () => Math.ceil(nodes.reduce((most, { requested }) => Math.max(most, requested.pods), 1) / 10) * 10,
     [news],

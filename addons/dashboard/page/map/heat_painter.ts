@@ -3,13 +3,13 @@ import { percent, t } from "../ui/words.ts";
 
 export type Measure = keyof Amounts;
 
-/** Shades of theme.css, `--heat-0` and up. */
+/** The number of heat colours in theme.css, starting at `--heat-0`. */
 export const shades = 8;
-/** A cell of this width has room for words. */
+/** The minimum cell size that has room for a label. */
 const labelledPx = 96;
 const cellPxMax = 170;
 
-/** Draws nodes as a grid on a canvas, each again only when it looks different. */
+/** Draws nodes as a grid on a canvas, and redraws a cell only when its appearance changes. */
 export class HeatPainter {
   readonly columns: number;
   readonly #width: number;
@@ -24,7 +24,7 @@ export class HeatPainter {
     const heightOf = (side: number) => side >= labelledPx ? Math.min(side, 125) : side;
     while (side > 1 && Math.floor(width / side) * Math.floor(height / heightOf(side)) < cells) side--;
     this.columns = Math.max(1, Math.floor(width / side));
-    // Small cells lie on whole pixels, or the gaps between them would flicker.
+    // Align small cells to whole pixels, or the gaps between them would flicker.
     this.#width = side > 12 ? width / this.columns : side;
     this.#height = heightOf(side);
     canvas.width = width * devicePixelRatio;
@@ -50,7 +50,7 @@ export class HeatPainter {
     return column < this.columns ? Math.floor(y / this.#height) * this.columns + column : -1;
   }
 
-  /** @param heat 0 to 1 */
+  /** @param heat the load, from 0 to 1 */
   paint(index: number, cell: Cell, measure: Measure, heat: number): void {
     const shade = Math.min(shades - 1, Math.ceil(heat * (shades - 1)));
     const trouble = cell.state === "notReady" ? "bad" : cell.state === "cordoned" ? "warn" : null;
@@ -81,14 +81,14 @@ export class HeatPainter {
       context.fillText(words, left + 12, top + height - 14, width - 24);
       paintPods(context, cell, { left: left + 12, top: top + 34, width: width - 24, height: height - 70 });
     } else if (trouble !== null) {
-      // Not by colour alone.
+      // Draw a bar so that the state is not conveyed by colour alone.
       const [across, down] = trouble === "bad" ? [2, height / 2] : [width / 2, 2];
       context.fillRect(left + (width - across) / 2, top + (height - down) / 2, across, down);
     }
   }
 }
 
-/** A dot for each pod that there is room for; first, and hollow, those that are not ready. */
+/** Draws a dot per pod, as many as fit. Pods that are not ready come first and are drawn hollow. */
 function paintPods(
   context: CanvasRenderingContext2D,
   { requested, unready }: Cell,

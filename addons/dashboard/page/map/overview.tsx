@@ -62,7 +62,7 @@ interface TileProps {
   readonly part: number;
   readonly whole: number;
   readonly note: string;
-  /** Null: loading. */
+  /** The error message, or null while loading. */
   readonly error: string | null;
   readonly asPercent?: boolean;
 }

@@ -16,7 +16,7 @@ const ranks = [
   ["controller-manager", t("Controller managers")],
 ] as const;
 
-/** The cluster's processes, and what can be done to them. */
+/** Renders the control plane's processes and the fault injection controls. */
 export function ControlPlane() {
   const [{ view, error }, set] = useState<{ view?: PlaneView; error?: string }>({});
   const [chosen, choose] = useState("");
@@ -138,7 +138,7 @@ function Process({ of, onChoose }: { of: PlaneComponent; onChoose(name: string):
   );
 }
 
-/** The store's members, with a line from the leader to each that it reaches. */
+/** Renders the store's members in a ring, highlighting the leader's links to reachable members. */
 function Ring({ members, onChoose }: { members: readonly PlaneComponent[]; onChoose(name: string): void }) {
   const turn = (i: number) => 2 * Math.PI * i / members.length;
   const widest = Math.max(0.01, ...members.map((_, i) => Math.sin(turn(i))));
@@ -172,7 +172,7 @@ function Ring({ members, onChoose }: { members: readonly PlaneComponent[]; onCho
   );
 }
 
-/** What any cluster's API tells of its control plane, also of its past. */
+/** Renders the control plane's leader Leases. This works on any cluster and for past revisions. */
 export function Leaders() {
   const path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
   const { items, error } = useLive<Lease>({ path, at: useScope().at });

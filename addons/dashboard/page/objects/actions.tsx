@@ -21,14 +21,14 @@ export function useMayDo({ kind, object }: Shown, verb: string, subresource?: st
   return useMay({ verb, group, resource, subresource, name, namespace }) && verbs.includes(verb);
 }
 
-/** Of the pods that belong to it; "": it selects none. */
+/** Returns the label selector for the object's pods, or "" if it selects none. */
 export function podSelector({ kind, object }: Shown): string {
   if (!["", "apps", "batch", "policy"].includes(kind.group) || kind.id === "persistentvolumeclaims") return "";
   const selector = dig(object, "spec", "selector");
   return formatSelector(selectorFromObject(record(kind.group === "" ? { matchLabels: selector } : selector)) ?? []);
 }
 
-/** What the user may do to an object. */
+/** Renders buttons for the actions that the user may perform on an object. */
 export function Actions(shown: Shown) {
   const { kind, object } = shown;
   const { say } = useScope();
@@ -46,7 +46,7 @@ export function Actions(shown: Shown) {
     say(t("{0} updated", name));
   }
   async function scale(form: FormData): Promise<void> {
-    // The field is empty until the count is known, which is not zero.
+    // The field is empty until the count has loaded, which must not be read as zero.
     if (!form.get("replicas")) throw new Error(t("Loading…"));
     await patch({ replicas: Number(form.get("replicas")) }, "/scale");
   }
@@ -93,7 +93,7 @@ export function Actions(shown: Shown) {
   );
 }
 
-/** Custom resources keep their count anywhere: the subresource knows where. */
+/** Renders the replica count input. It reads the scale subresource because custom resources may use any field. */
 function Replicas({ path }: { path: string }) {
   const { value, error } = useAnswer(async (signal) => whole(dig(await api(path, { signal }), "spec", "replicas")), []);
   const input = useRef<HTMLInputElement>(null);

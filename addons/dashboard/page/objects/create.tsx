@@ -10,7 +10,7 @@ import { Editor, objectsIn } from "./editor.tsx";
 
 const example = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: example\ndata:\n  greeting: hello\n";
 
-/** `kubectl create -f -`, but that it stops at the first refusal. */
+/** Renders a form that works like `kubectl create -f -`, but stops at the first error. */
 export function Create() {
   const scope = useScope();
   const [text, setText] = useState(example);

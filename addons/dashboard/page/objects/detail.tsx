@@ -15,7 +15,7 @@ interface Tab {
   readonly id: string;
   readonly title: string;
   readonly View: ComponentType<Shown>;
-  /** Absent: of all. */
+  /** The kinds that have this tab. If unset, all kinds do. */
   readonly kinds?: readonly string[];
   readonly hasPast?: boolean;
 }
@@ -34,7 +34,7 @@ const tabs: readonly Tab[] = [
   { id: "why", title: t("Why here?"), View: Why, kinds: ["pods"] },
 ];
 
-/** The editor and the terminal are most of the page's bytes. */
+/** Loads a view lazily, because the editor and the terminal make up most of the bundle. */
 function onDemand(load: () => Promise<ComponentType<Shown>>): ComponentType<Shown> {
   return function Loaded(shown) {
     const { value: View, error } = useAnswer(load, []);

@@ -15,9 +15,9 @@ import { t } from "../ui/words.ts";
 
 interface EditorProps {
   readonly text: string;
-  /** What differs from this is marked. */
+  /** If set, differences from this text are highlighted. */
   readonly original?: string;
-  /** Absent: read only. */
+  /** If unset, the editor is read-only. */
   onChange?(text: string): void;
 }
 
@@ -27,7 +27,7 @@ export function Editor({ text, original, onChange }: EditorProps) {
   useLayoutEffect(() => {
     const editing = [
       history(),
-      linter(({ state }) => faultsOf(state.doc.toString()), { delay: 300 }),
+      linter(({ state }) => syntaxErrorsOf(state.doc.toString()), { delay: 300 }),
       lintGutter(),
       EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange?.(state.doc.toString())),
     ];
@@ -51,7 +51,7 @@ export function Editor({ text, original, onChange }: EditorProps) {
   useLayoutEffect(() => {
     const shown = view.current?.state.doc.toString() ?? text;
     if (shown === text) return;
-    // Only what differs, so that selection, folds and scrolling stay.
+    // Apply only the diff, to preserve the selection, folds and scroll position.
     const changes = diff(shown, text, { scanLimit: 500 })
       .map(({ fromA, toA, fromB, toB }) => ({ from: fromA, to: toA, insert: text.slice(fromB, toB) }));
     view.current?.dispatch({ changes });
@@ -59,7 +59,7 @@ export function Editor({ text, original, onChange }: EditorProps) {
   return <div class="editor" ref={parent} />;
 }
 
-function faultsOf(text: string): Diagnostic[] {
+function syntaxErrorsOf(text: string): Diagnostic[] {
   return [...parseAllDocuments(text)].flatMap(({ errors }) => errors).map(({ pos: [from, to], message }) => ({
     from: Math.min(from, text.length),
     to: Math.min(to, text.length),
@@ -68,9 +68,9 @@ function faultsOf(text: string): Diagnostic[] {
   }));
 }
 
-/** The documents of a text, read as kubectl reads them. @throws {Error} with the line of the first fault */
+/** Parses multi-document YAML as kubectl does. @throws {Error} with the line of the first syntax error */
 export function objectsIn(text: string): Json[] {
-  const [fault] = faultsOf(text);
+  const [fault] = syntaxErrorsOf(text);
   if (fault !== undefined) throw new Error(fault.message);
   const values = [...parseAllDocuments(text)]
     .map(({ range }, i, all) => parseYaml(text.slice(all[i - 1]?.range[2] ?? 0, range[2])).value)

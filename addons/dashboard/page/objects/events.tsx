@@ -14,7 +14,7 @@ interface EventsProps {
   readonly filters?: boolean;
 }
 
-/** The newest first. */
+/** Renders a list of events, newest first. */
 export function Events({ namespace, fieldSelector, title = t("Latest events"), shownMax, filters }: EventsProps) {
   const source = { path: corePath("events", { namespace }), fieldSelector, at: useScope().at };
   const { items, error, isLoading } = useLive<CoreV1Event>(source);

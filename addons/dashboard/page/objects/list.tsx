@@ -7,14 +7,14 @@ import { age, naturally, t } from "../ui/words.ts";
 interface ListProps {
   readonly kind: Kind;
   readonly namespace: string;
-  /** Where it is one card among others. */
+  /** Shows a title, for a list that is one of several cards. */
   readonly isTitled?: boolean;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
 }
 
 interface Field {
-  /** In English, as the API has it. */
+  /** The untranslated column name from the API. */
   readonly name: string;
   read(row: Row): string;
 }
@@ -22,7 +22,7 @@ interface Field {
 const pageRows = 50;
 const translated = ["Name", "Namespace", "Age", "Status", "Ready", "Restarts", "Node", "Type"] as const;
 
-/** Any kind, live, in the columns of `kubectl get`. */
+/** Renders a live list of any kind, with the columns of `kubectl get`. */
 export function List({ kind, namespace, isTitled, ...selectors }: ListProps) {
   const { at } = useScope();
   const { items, columns, isLoading, error } = useLive({
@@ -46,7 +46,7 @@ export function List({ kind, namespace, isTitled, ...selectors }: ListProps) {
       const isShown = !["Name", "Age", "Created At"].includes(name) && (isWide || !priority || name === "Node");
       return isShown ? [{ name, read: (row: Row) => String(row.cells?.[i] ?? "") }] : [];
     }),
-    // The server's own age stands still between changes.
+    // Compute the age locally, because the server's column only updates when the object changes.
     { name: "Age", read: (row) => metadataOf(row).creationTimestamp ?? "" },
   ];
   const rows = useMemo(() => {
@@ -120,7 +120,7 @@ function textOf(row: Row): string {
   return [name, namespace, ...row.cells ?? [], ...Object.entries(labels).map((pair) => pair.join("="))].join(" ");
 }
 
-/** Those that have every word of the filter, as a new array. */
+/** Returns a new array of the items that contain every word of the filter. */
 export function matching<T>(all: readonly T[], filter: string, textOf: (item: T) => string): T[] {
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
   return all.filter((item) => words.every((word) => textOf(item).toLowerCase().includes(word)));

@@ -16,7 +16,7 @@ const drawMs = 150;
 export function Logs({ object: pod }: Shown) {
   const [query, setQuery] = useState({ container: defaultContainer(pod), previous: false, timestamps: false });
   const [log, setLog] = useState("");
-  /** Null: it is followed; "": it has ended. */
+  /** This is null while streaming, "" after a normal end, and otherwise an error message. */
   const [end, setEnd] = useState<string | null>(null);
   const [filter, setFilter] = useState("");
   const pane = useRef<HTMLPreElement>(null);
@@ -44,7 +44,7 @@ export function Logs({ object: pod }: Shown) {
       onBytes(bytes) {
         if (fresh === "") setTimeout(draw, drawMs);
         fresh += decoder.decode(bytes, { stream: true });
-        // Timers of a hidden tab are slow.
+        // Bound the buffer, because browsers throttle the timers of hidden tabs.
         if (fresh.length > 2 * logCharsMax) fresh = fresh.slice(-logCharsMax);
       },
     }).then(() => "", messageOf);

@@ -10,10 +10,10 @@ import { podSelector, type Shown } from "./actions.tsx";
 import { Events, Reference } from "./events.tsx";
 import { List } from "./list.tsx";
 
-/** Of an annotation; the YAML has all. */
+/** Longer annotation values are truncated. The YAML tab shows them in full. */
 const valueCharsMax = 120;
 
-/** Of any kind. Beyond the metadata nothing has a known type: a custom resource may hold anything anywhere. */
+/** Renders the overview of an object. Only the metadata is typed, because custom resources may have any shape. */
 export function Summary(shown: Shown) {
   const { kind, object } = shown;
   const { kinds } = useScope();
@@ -29,7 +29,7 @@ export function Summary(shown: Shown) {
   const pods = kind.id === "nodes" ? { fieldSelector: `spec.nodeName=${name}` } : { labelSelector: podSelector(shown) };
   const isDefinition = kind.resource === "customresourcedefinitions";
   const related = kinds.find(({ id }) => isDefinition ? id === name : id === "pods" && pods.labelSelector !== "");
-  // Kubelets give a node's name as its uid.
+  // Kubelets set involvedObject.uid to the node's name, so select by name.
   const about = kind.id === "nodes"
     ? `involvedObject.kind=Node,involvedObject.name=${name}`
     : `involvedObject.uid=${uid}`;
@@ -124,7 +124,7 @@ function Containers({ pod }: { pod: KubeObject }) {
   );
 }
 
-/** A Secret's values are folded until they are asked for. */
+/** Renders ConfigMap or Secret data. Secret values are collapsed until the user expands them. */
 function Data({ kind, object }: Shown) {
   const isSecret = kind.id === "secrets";
   return (

@@ -12,11 +12,11 @@ import { t } from "../ui/words.ts";
 import { type Shown, useMayDo } from "./actions.tsx";
 import { containersOf, defaultContainer } from "./summary.tsx";
 
-/** The first byte of each message of channel.k8s.io. */
+/** Channel numbers of the channel.k8s.io protocol, sent as the first byte of each message. */
 const channels = { stdin: 0, status: 3, resize: 4 };
 const shell = ["sh", "-c", "export TERM=xterm-256color; command -v bash >/dev/null && exec bash; exec sh"];
 
-/** Nothing runs before a click: a link from anywhere can open this tab. */
+/** Renders a terminal. The shell starts only on a click, because any external link can open this tab. */
 export function Shell(shown: Shown) {
   const pod = shown.object;
   const mayExec = useMayDo(shown, "create", "exec");
@@ -74,7 +74,7 @@ function openTerminal(pane: HTMLElement, signal: AbortSignal): Terminal {
     fontSize: 13,
     screenReaderMode: true,
     theme: { foreground: color, background: backgroundColor },
-    // What a container prints leads nowhere.
+    // Disable links in container output.
     linkHandler: { activate() {} },
   });
   const fit = new FitAddon();

@@ -13,7 +13,7 @@ interface Scored {
   readonly scores?: Readonly<Record<string, number>>;
 }
 
-/** What is shown of `pods/why`. */
+/** The fields of a `pods/why` response that the page displays. */
 interface Explanation {
   readonly gate: string | null;
   readonly decision: { node: string | null; ties: number; feasible: number; evaluated: number; nodes: Scored[] } | null;

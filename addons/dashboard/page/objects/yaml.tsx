@@ -15,12 +15,12 @@ interface Draft {
   readonly text: string;
 }
 
-/** Unsaved edits by path: a look at the logs in between loses nothing. */
+/** Unsaved edits by API path, so that switching to another tab does not lose them. */
 const drafts = new Map<string, Draft>();
 addEventListener("beforeunload", (event) => void (drafts.size > 0 && event.preventDefault()));
 
 const validateAfterMs = 600;
-/** A status may be written between our read and our write. */
+/** Saving retries on conflict, because the status may be updated between the read and the write. */
 const attemptsMax = 4;
 
 export function Yaml(shown: Shown) {
@@ -70,7 +70,7 @@ function Editing({ path, from, onDone }: { path: string; from: Draft; onDone(): 
   const original = encodeYaml(base);
   useEffect(() => void (text === original ? drafts.delete(path) : drafts.set(path, { base, text })), [base, text]);
 
-  /** A real write goes only over what the user has seen; else their changes are shown on top of the new object. */
+  /** Saves or dry-runs the edit. If the object has changed meanwhile, a save only rebases the edit for review. */
   async function write(isDry: boolean, attempt = 1): Promise<boolean> {
     const [mine, ...more] = objectsIn(text);
     if (more.length > 0) throw new Error(t("Only one document can be saved here"));

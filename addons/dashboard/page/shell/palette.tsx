@@ -14,18 +14,18 @@ interface Hit {
   readonly aliases: readonly string[];
 }
 
-/** Of each kind. A kind's own list searches all. */
+/** The maximum number of objects searched per kind. The kind's list page searches all of them. */
 const objectsMax = 1_000;
 const shownMax = 10;
 
-/** Goes to any kind, or to an object of the usual kinds, by its name. */
+/** Renders a search dialog that jumps to any kind, or to an object of a common kind, by name. */
 export function Palette({ onClose }: { onClose(): void }) {
   const { kinds, namespace } = useScope();
   const [typed, setTyped] = useState("");
   const [chosen, choose] = useState(0);
   const { value: objects = [] } = useAnswer((signal) => {
-    const usual = kinds.filter(({ id }) => id !== "events" && sections.flat(2).includes(id));
-    return Promise.all(usual.map((kind) => objectsOf(kind, namespace, signal).catch(() => [])));
+    const commonKinds = kinds.filter(({ id }) => id !== "events" && sections.flat(2).includes(id));
+    return Promise.all(commonKinds.map((kind) => objectsOf(kind, namespace, signal).catch(() => [])));
   }, [kinds]);
 
   const words = typed.split(/\s+/);

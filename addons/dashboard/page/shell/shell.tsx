@@ -16,7 +16,7 @@ import { Sidebar } from "./sidebar.tsx";
 import { TimeSlider } from "./time_slider.tsx";
 
 const toastMs = 5_000;
-/** For extension apiservers, and for users who may not watch definitions. */
+/** Periodic discovery covers extension apiservers and users who may not watch CRDs. */
 const rediscoverMs = 60_000;
 
 export function Shell({ identity }: { identity: Identity }) {
@@ -121,7 +121,7 @@ export function Shell({ identity }: { identity: Identity }) {
   );
 }
 
-/** Asked again when a definition changes, and until the API answers. */
+/** Runs API discovery, retrying until it succeeds, and repeats it when a CRD changes. */
 function useKinds() {
   const tick = useTick(rediscoverMs);
   const [state, set] = useState<{ kinds: readonly Kind[]; error?: string }>({ kinds: [] });
@@ -131,7 +131,7 @@ function useKinds() {
     at: null,
   });
   useTask(async (signal) => {
-    // Discovery follows a definition by a moment, and definitions come in crowds.
+    // Debounce, because discovery lags behind CRD changes and CRDs are often installed in batches.
     if (state.kinds.length > 0) await pause(500);
     while (!signal.aborted) {
       try {
@@ -146,7 +146,7 @@ function useKinds() {
   return state;
 }
 
-/** Whoever may not list namespaces types one. */
+/** Renders a namespace dropdown, or a text input if the user may not list namespaces. */
 function NamespacePicker({ onChange }: { onChange(namespace: string): void }) {
   const { namespace } = useScope();
   const { items, error } = useLive({ path: "/api/v1/namespaces", at: null });

@@ -6,7 +6,7 @@ import { Button } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
 import { Preferences, signOut } from "./sign_in.tsx";
 
-/** The kinds of every day. All others are found under their API group. */
+/** The most commonly used kinds. All other kinds are listed under their API group. */
 export const sections = [
   [t("Cluster"), ["nodes", "namespaces", "events"]],
   [t("Workloads"), [

@@ -4,7 +4,7 @@ import { useAction } from "../data/hooks.ts";
 import { Button, Form, Problem } from "../ui/parts.tsx";
 import { language, t } from "../ui/words.ts";
 
-/** No cookie: browsers send those to every port of 127.0.0.1. */
+/** Opens a session. The ID goes in localStorage because browsers send cookies to every port of 127.0.0.1. */
 export async function signIn(body: { key: string } | { token: string }): Promise<Identity> {
   const { id, identity } = await ask<{ id: string; identity: Identity }>("session", { body });
   localStorage.setItem("session", session.id = id);
@@ -15,7 +15,7 @@ export async function signIn(body: { key: string } | { token: string }): Promise
 export async function signOut(): Promise<void> {
   session.onEnded = () => {};
   await ask("session", { method: "DELETE" }).catch(() => {});
-  // Another tab may have signed in anew.
+  // Another tab may have stored a new session.
   if (localStorage.getItem("session") === session.id) localStorage.removeItem("session");
   location.reload();
 }

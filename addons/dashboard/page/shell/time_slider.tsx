@@ -6,10 +6,10 @@ import { useAnswer, useScope, useTask, useTick } from "../data/hooks.ts";
 import { Button, Waiting } from "../ui/parts.tsx";
 import { language, t } from "../ui/words.ts";
 
-/** A drag asks only for the revisions at which it rests. */
+/** While the slider is dragged, a revision is fetched only after a pause of this length. */
 const restMs = 80;
 
-/** Over the revisions that the store still has. @param path a list that the user may read */
+/** Renders a slider over the uncompacted store revisions. @param path a collection that the user may list */
 export function TimeSlider({ path, onChange }: { path: string; onChange(at: number | null): void }) {
   const { at } = useScope();
   const [wanted, want] = useState(at);
@@ -50,7 +50,7 @@ async function revisionOf(path: string, at: number | null, signal: AbortSignal):
   return Number(metadata.resourceVersion);
 }
 
-/** The API does not say where the store was compacted, but answers 410 below that. */
+/** Finds the oldest uncompacted revision by binary search: the API responds 410 to older ones. */
 async function oldestRevision(path: string, signal: AbortSignal): Promise<number> {
   let [gone, kept] = [0, await revisionOf(path, null, signal)];
   for (let tried = 1; tried > gone; tried = Math.floor((gone + kept) / 2)) {
@@ -65,7 +65,7 @@ async function oldestRevision(path: string, signal: AbortSignal): Promise<number
   return kept;
 }
 
-/** Revisions carry no time. Leaders renew their Leases every few seconds, so those are the cluster's clock. */
+/** Estimates the time of a revision from its newest Lease renewal, because revisions have no timestamp. */
 async function timeOf(at: number | null, signal: AbortSignal): Promise<string | undefined> {
   if (at === null) return undefined;
   const path = withQuery("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases", atRevision(at));

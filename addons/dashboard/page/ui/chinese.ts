@@ -1,4 +1,4 @@
-/** Every phrase of the page in Simplified Chinese. Kinds and the API's own messages stay as the API has them. */
+/** The Simplified Chinese translation of every UI phrase. Kinds and API messages are not translated. */
 export const chinese = {
   "{0}d": "{0} 天",
   "{0}h": "{0} 小时",

@@ -19,7 +19,7 @@ export function Problem({ text }: { text: string | undefined }) {
   return text ? <p class="notice bad" role="alert">{text}</p> : null;
 }
 
-/** Where something is not there yet, or will not be. */
+/** Renders a loading placeholder, or the error if loading failed. */
 export function Waiting({ error }: { error?: string }) {
   return error ? <Problem text={error} /> : <p class="empty">{t("Loading…")}</p>;
 }
@@ -30,7 +30,7 @@ export function Badge({ tone, children }: { tone: Tone; children: Children }) {
   return <span class={`badge ${tone}`}>{children}</span>;
 }
 
-/** A word of the API, such as `CrashLoopBackOff`. */
+/** Renders a status such as `CrashLoopBackOff` as a coloured badge. */
 export function Status({ word }: { word: string }) {
   const tones = [
     ["good", /^(Running|Ready|Active|Bound|Available)$/],
@@ -56,7 +56,7 @@ export function Table({ heads, rows }: { heads: readonly string[]; rows: readonl
 interface ButtonProps {
   readonly look?: "primary" | "danger" | "quiet" | "link";
   readonly icon?: keyof typeof icons;
-  /** Where it shows no words. */
+  /** The accessible name of a button without text. */
   readonly label?: string;
   readonly pressed?: boolean;
   readonly disabled?: boolean;
@@ -114,7 +114,7 @@ export function Filter({ label, onChange }: { label: string; onChange(value: str
   );
 }
 
-/** The browser's own: it keeps the focus inside, closes on Escape and gives the focus back. */
+/** Renders a native modal dialog, which traps focus, closes on Escape and then restores focus. */
 export function Dialog({ title, onClose, children }: { title: string; onClose(): void; children: Children }) {
   const ref = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
@@ -134,12 +134,12 @@ interface ConfirmedProps {
   readonly verb: string;
   readonly subject: string;
   readonly isDangerous?: boolean;
-  /** What will happen, and the form's fields. */
+  /** The dialog's explanation and form fields. */
   readonly children: Children;
   act(form: FormData): Promise<unknown>;
 }
 
-/** A button that asks before it acts. */
+/** Renders a button that asks for confirmation before it runs its action. */
 export function Confirmed({ verb, subject, isDangerous, children, act }: ConfirmedProps) {
   const [isOpen, setOpen] = useState(false);
   const { run, isBusy, error } = useAction();
@@ -179,7 +179,7 @@ export function Form({ onSubmit, children }: { onSubmit(form: FormData): void; c
   );
 }
 
-/** The size of the element that gets `ref`, in CSS pixels. */
+/** Tracks the size, in CSS pixels, of the element that `ref` is attached to. */
 export function useSize() {
   const ref = useRef<HTMLDivElement>(null);
   const [size, set] = useState({ width: 0, height: 0 });

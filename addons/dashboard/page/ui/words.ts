@@ -1,13 +1,13 @@
 import { chinese } from "./chinese.ts";
 
-/** English is the key: a phrase without a translation does not compile. */
+/** The English text is the lookup key, so a phrase without a translation is a compile error. */
 export type Phrase = keyof typeof chinese;
 
 export const language = (localStorage.getItem("language") ?? navigator.language).startsWith("zh") ? "zh-CN" : "en";
 
 const numbers = new Intl.NumberFormat(language, { maximumFractionDigits: 0 });
 
-/** The phrase in the user's language, with `{0}`, `{1}` filled in. */
+/** Translates a phrase into the user's language and fills in its `{0}`, `{1}` placeholders. */
 export function t(phrase: Phrase, ...values: readonly (string | number)[]): string {
   return (language === "en" ? phrase : chinese[phrase]).replace(/\{(\d)\}/g, (_, i) => {
     const value = values[Number(i)] ?? "";
@@ -31,5 +31,5 @@ export function age(timestamp: string | null | undefined): string {
   return t(phrase, Math.floor(seconds / length));
 }
 
-/** `web-2` before `web-10`. */
+/** Compares strings in natural order, so that `web-2` sorts before `web-10`. */
 export const naturally = new Intl.Collator("en", { numeric: true }).compare;

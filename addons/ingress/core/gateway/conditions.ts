@@ -2,7 +2,7 @@ import { dig, items } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { formatTime } from "../../../../api/time.ts";
 
-/** Why a condition does not hold; the reason is one of the specification's. */
+/** The cause of a false condition. `reason` is a value from the Gateway API specification. */
 export interface Fault {
   readonly reason: string;
   readonly message: string;
@@ -14,7 +14,7 @@ export interface ConditionValue extends Fault {
   readonly status: "True" | "False";
 }
 
-/** A condition that holds has its type for a reason. */
+/** Builds a condition that is false if there is a fault. A true condition uses its type as the reason. */
 export function verdict(type: string, fault: Fault | undefined): ConditionValue {
   return fault === undefined
     ? { type, status: "True", reason: type, message: "" }
@@ -22,8 +22,10 @@ export function verdict(type: string, fault: Fault | undefined): ConditionValue 
 }
 
 /**
- * The conditions to write. One that has not changed keeps its time, and those of others (`example.org/Ready`) stay.
- * @param of as it was judged @param before what holds the present conditions
+ * Returns the conditions to write. Unchanged ones keep their transition time, and those of other controllers
+ * (`example.org/Ready`) are preserved.
+ * @param of the object that was evaluated
+ * @param before the status that holds the current conditions
  */
 export function stamped(
   verdicts: readonly ConditionValue[],

@@ -19,7 +19,7 @@ export interface GatewayObjects {
   readonly services: readonly Readonly<Service>[];
 }
 
-/** The Gateway API's conformance suite picks its tests by these feature names. The API wants them sorted. */
+/** The Gateway API conformance suite selects its tests by these feature names. The API requires them sorted. */
 const supportedFeatures = [
   "GRPCRoute",
   "GRPCRouteNamedRouteRule",
@@ -52,14 +52,14 @@ const supportedFeatures = [
 
 const noParameters: Fault = { reason: "InvalidParameters", message: "this controller takes no parametersRef" };
 
-interface Ours {
+interface ManagedGateway {
   readonly gateway: Readonly<api.Gateway>;
   readonly source: Source;
   readonly listeners: readonly ListenerState[];
   readonly refusal: Fault | undefined;
 }
 
-/** Adds a site for each port of each Gateway of our classes, their Services, and the statuses of all that belongs to them. */
+/** Adds our classes' Gateways to the plan: a site per port, their Services, and all related statuses. */
 export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, plan: Plan): void {
   const classes = new Map(objects.classes.map((each) => [each.metadata?.name, each]));
   for (const each of objects.classes.filter(({ spec }) => spec?.controllerName === controllerName)) {
@@ -68,7 +68,7 @@ export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, pla
       return { conditions: stamped([accepted], each, status, nowMs), supportedFeatures };
     });
   }
-  const ours: Ours[] = [];
+  const ours: ManagedGateway[] = [];
   const parents = new Map<string, ListenerState[] | null>();
   for (const gateway of oldestFirst(objects.gateways)) {
     const source = sourceOf(api.gateways, gateway);
@@ -104,9 +104,15 @@ function refusalOf({ spec }: Readonly<api.Gateway>, itsClass: Readonly<api.Gatew
   return other && { reason: "UnsupportedAddress", message: `an address of type ${other.type} is not supported` };
 }
 
-function planSites(ours: Ours, services: GatewayServices, own: Readonly<Service> | undefined, plan: Plan): void {
+function planSites(
+  ours: ManagedGateway,
+  services: GatewayServices,
+  own: Readonly<Service> | undefined,
+  plan: Plan,
+): void {
   const { gateway, source, listeners, refusal } = ours;
-  // One that waits for its certificate keeps its port, so the Gateway its address, and its hosts go to no other listener.
+  // Include listeners that lack their certificate, so that the Gateway keeps its address and their hosts do not fall to
+  // another listener.
   const byPort = Map.groupBy(listeners.filter((each) => !refusal && !each.refusal), ({ spec }) => spec.port);
   if (own === undefined || byPort.size === 0) return;
   const service = services.wanted(
@@ -134,7 +140,11 @@ function siteOf(port: number, listeners: readonly ListenerState[], plan: Plan): 
   };
 }
 
-function planStatus({ gateway, source, listeners, refusal }: Ours, services: GatewayServices, plan: Plan): void {
+function planStatus(
+  { gateway, source, listeners, refusal }: ManagedGateway,
+  services: GatewayServices,
+  plan: Plan,
+): void {
   const addresses = (services.of(source)?.status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) => {
     return ip ? { type: "IPAddress", value: ip } : { type: "Hostname", value: hostname };
   });

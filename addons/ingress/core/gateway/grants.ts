@@ -7,7 +7,10 @@ export interface GatewayLookup extends Lookup {
   grantsIn(namespace: string): readonly Readonly<ReferenceGrant>[];
 }
 
-/** `namespace/name` of what is referred to, if that is allowed. A refusal does not tell whether it exists. */
+/**
+ * Returns the `namespace/name` of a reference's target if it is permitted. The error does not reveal whether the target
+ * exists.
+ */
 export function follow(reference: Reference, from: Source, lookup: GatewayLookup): string | Fault {
   const { namespace = from.namespace, name, kind } = reference;
   const key = `${namespace}/${name}`;

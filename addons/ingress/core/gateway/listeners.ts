@@ -5,7 +5,7 @@ import { type ConditionValue, type Fault, verdict } from "./conditions.ts";
 import { follow, type GatewayLookup } from "./grants.ts";
 import { group, type GroupKind, type Listener, type Reference } from "./objects.ts";
 
-/** A listener of a Gateway, and what has attached to it so far. */
+/** A Gateway's listener, with the routes attached to it so far. */
 export interface ListenerState {
   readonly spec: Listener;
   readonly gateway: Source;
@@ -34,8 +34,9 @@ export function judgeListeners(all: readonly Listener[], gateway: Source, lookup
     const possible = isKnown ? routeKinds : [];
     const asked = spec.allowedRoutes.kinds?.length ? spec.allowedRoutes.kinds : possible;
     const kinds = asked.filter((each) => each.group === group && possible.some(({ kind }) => kind === each.kind));
-    const strange = asked.find((each) => !kinds.includes(each));
-    const ofKinds = strange && { reason: "InvalidRouteKinds", message: `${strange.kind} is not supported here` };
+    const unsupportedKind = asked.find((each) => !kinds.includes(each));
+    const ofKinds = unsupportedKind &&
+      { reason: "InvalidRouteKinds", message: `${unsupportedKind.kind} is not supported here` };
     const references = spec.tls?.certificateRefs?.length ? spec.tls.certificateRefs : [undefined];
     const found = spec.protocol === "HTTPS" ? references.map((each) => certificateOf(each, gateway, lookup)) : [];
     const ofCertificates = found.find((each) => "reason" in each);
@@ -54,7 +55,7 @@ export function judgeListeners(all: readonly Listener[], gateway: Source, lookup
   });
 }
 
-/** Neither of two wins. Equal host names the API server has refused already. */
+/** Detects a protocol conflict on a port, which invalidates both listeners. The API server rejects duplicate hosts. */
 function conflictOf({ port, protocol }: Listener, all: readonly Listener[]): Fault | undefined {
   const other = all.find((each) =>
     each.port === port && each.protocol !== protocol && protocols.includes(each.protocol)
@@ -79,12 +80,12 @@ export function allows({ spec, gateway, kinds }: ListenerState, route: Source, l
   const { from, selector } = spec.allowedRoutes.namespaces;
   if (!kinds.some(({ kind }) => kind === route.kind)) return false;
   if (from !== "Selector") return from === "All" || route.namespace === gateway.namespace;
-  // The kind's schema takes any operator.
+  // Validate the selector here, because the CRD schema accepts any operator.
   return validateLabelSelector(selector, "").length === 0 &&
     matchesLabelSelector(selector, lookup.namespaceLabels(route.namespace));
 }
 
-/** @param waiting why a valid one does not serve yet */
+/** @param waiting the reason that a valid listener is not serving yet */
 export function listenerVerdicts(listener: ListenerState, waiting: Fault | undefined): ConditionValue[] {
   const { conflict, refusal, unresolved, invalid } = listener;
   return [

@@ -2,7 +2,7 @@ import type { LabelSelector } from "../../../../api/gen/types.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { defineResource } from "../../../../api/resources.ts";
 
-/** The Gateway API's standard channel, as the API server hands it out: what has a default is always there. */
+/** Types for the Gateway API's standard channel. Defaulted fields are required, since the API server fills them in. */
 
 export const group = "gateway.networking.k8s.io";
 

@@ -12,28 +12,28 @@ import type * as api from "./objects.ts";
 
 export interface RouteRules {
   readonly rules: readonly Rule[];
-  /** The first reference that leads nowhere. */
+  /** The first reference that could not be resolved. */
   readonly unresolved: Fault | undefined;
-  /** Why rules were left out. */
+  /** The reason that some rules were dropped. */
   readonly dropped: Fault | undefined;
 }
 
-interface Reading {
+interface RouteContext {
   readonly source: Source;
   readonly lookup: GatewayLookup;
   readonly unresolved: Fault[];
 }
 
-/** One rule for each match of an HTTPRoute or a GRPCRoute, in its order. */
+/** Converts an HTTPRoute or GRPCRoute into one rule per match, preserving their order. */
 export function readRules(route: Readonly<api.Route>, source: Source, lookup: GatewayLookup): RouteRules {
-  const reading: Reading = { source, lookup, unresolved: [] };
+  const reading: RouteContext = { source, lookup, unresolved: [] };
   const dropped: string[] = [];
   const rules = (route.spec.rules ?? []).flatMap((rule, at) => {
     try {
       return rulesOf(rule, reading);
     } catch (error) {
       if (!(error instanceof UnsupportedError)) throw error;
-      // The specification prescribes the first two words.
+      // The specification requires the message to start with "Dropped Rule".
       dropped.push(`Dropped Rule ${at}: ${error.message.slice(-500)}`);
       return [];
     }
@@ -42,7 +42,7 @@ export function readRules(route: Readonly<api.Route>, source: Source, lookup: Ga
   return { rules, unresolved: reading.unresolved[0], dropped: fault };
 }
 
-function rulesOf(rule: api.RouteRule, reading: Reading): Rule[] {
+function rulesOf(rule: api.RouteRule, reading: RouteContext): Rule[] {
   const filtersOf = ({ filters = [] }: Pick<api.RouteRule, "filters">) =>
     filters.flatMap((it) => filterOf(it, reading));
   // A request that has timed out is not retried, so the shorter timeout decides. Zero is no limit.
@@ -66,7 +66,7 @@ function matchOf(match: api.RouteMatch, lookup: GatewayLookup): Match {
     name,
     type === "Exact" ? toLatin1(utf8(value)) : compile(lookup, value, "whole"),
   ];
-  // Among header names that differ in case alone, the first counts.
+  // If header names differ only in case, the first one wins.
   const headers = new Map(match.headers?.toReversed().map((each) => test({ ...each, name: each.name.toLowerCase() })));
   return {
     path: pathOf(match, lookup),
@@ -88,7 +88,7 @@ function pathOf({ path, method: call }: api.RouteMatch, lookup: GatewayLookup): 
   return pathMatch(path?.type === "Exact" ? "exact" : "prefix", path?.value ?? "/");
 }
 
-function targetOf(reference: api.Reference, { source, lookup, unresolved }: Reading): Target | null {
+function targetOf(reference: api.Reference, { source, lookup, unresolved }: RouteContext): Target | null {
   function fail(reason: string, message: string): null {
     unresolved.push({ reason, message });
     return null;
@@ -113,7 +113,7 @@ function targetOf(reference: api.Reference, { source, lookup, unresolved }: Read
   };
 }
 
-function filterOf(filter: api.RouteFilter, reading: Reading): Filter[] {
+function filterOf(filter: api.RouteFilter, reading: RouteContext): Filter[] {
   const { requestHeaderModifier, responseHeaderModifier, requestRedirect, urlRewrite, requestMirror } = filter;
   if (requestHeaderModifier) return [{ type: "requestHeaders", ...headerChangeOf(requestHeaderModifier) }];
   if (responseHeaderModifier) return [{ type: "responseHeaders", ...headerChangeOf(responseHeaderModifier) }];

@@ -8,7 +8,7 @@ import { allows, type ListenerState } from "./listeners.ts";
 import { group, type Reference, type Route } from "./objects.ts";
 import { readRules, type RouteRules } from "./route_rules.ts";
 
-/** The listeners of each Gateway by `namespace/name`; null: it is another controller's. */
+/** The listeners of each Gateway by `namespace/name`, or null for a Gateway of another controller. */
 export type Parents = ReadonlyMap<string, readonly ListenerState[] | null>;
 
 /** Attaches a route to the listeners that it names and that allow it, and plans its status. */
@@ -49,7 +49,7 @@ export function attachRoute(
       const old = before.find((each) => equalJson(dig(each, "parentRef"), parentRef));
       return { parentRef, controllerName, conditions: stamped(verdicts, route, old, nowMs) };
     });
-    // Two controllers must not write in turns about who comes first.
+    // Leave an unchanged status alone, or two controllers would keep reordering each other's entries.
     return equalJson(before, ours) ? status : { parents: [...all.filter((each) => !before.includes(each)), ...ours] };
   });
 }

@@ -6,18 +6,16 @@ import { oldestFirst } from "../plan.ts";
 import type { Source } from "../rule.ts";
 
 /**
- * Every Gateway has an address of its own: a LoadBalancer Service beside the controller's, which leads each of its ports to
- * a port of the controller's pods that nobody else has. The Services are the only record of that, so all pods agree.
+ * Gives each Gateway its own address through a LoadBalancer Service, which maps each Gateway port to a unique port on
+ * the controller's pods. The Services are the only record of this mapping, so all pods agree on it.
  */
 
-/** On such a Service: its Gateway's uid. */
+/** The label that holds the Gateway's UID on its Service. */
 export const gatewayLabel = "sauropod.dev/gateway";
 
 export class GatewayServices {
   readonly #byName: ReadonlyMap<string | undefined, Readonly<Service>>;
-  /**
-   * Maps each of the pod's ports to its holder, `service:port`. If two Services name the same port, the older has it.
-   */
+  /** Maps each pod port to the `service:port` that uses it. If two Services claim a port, the older one wins. */
   readonly #holders = new Map<number, string>();
 
   constructor(existing: readonly Readonly<Service>[]) {
@@ -36,13 +34,13 @@ export class GatewayServices {
     return this.#byName.get(nameOf(gateway));
   }
 
-  /** Undefined until the Service says so. */
+  /** Returns the pod port for a Gateway port, or undefined until the Service has recorded one. */
   podPort(gateway: Source, port: number): number | undefined {
     const target = Number(this.of(gateway)?.spec?.ports?.find((each) => each.port === port)?.targetPort);
     return this.#holders.get(target) === `${nameOf(gateway)}:${port}` ? target : undefined;
   }
 
-  /** As it should be. It belongs to `own`, and goes with it. */
+  /** Builds the desired Service of a Gateway. It is owned by the controller's Service `own` and deleted with it. */
   wanted(gateway: Source, ports: readonly number[], address: string | undefined, own: Readonly<Service>): Service {
     const { name = "", namespace = "", uid = "" } = own.metadata ?? {};
     return {
@@ -57,7 +55,7 @@ export class GatewayServices {
         selector: own.spec?.selector ?? {},
         ...(address === undefined ? {} : { loadBalancerIP: address }),
         ports: ports.flatMap((port) => {
-          const targetPort = this.podPort(gateway, port) ?? this.#take(`${nameOf(gateway)}:${port}`);
+          const targetPort = this.podPort(gateway, port) ?? this.#allocatePort(`${nameOf(gateway)}:${port}`);
           return targetPort === undefined ? [] : [{ name: `port-${port}`, port, targetPort }];
         }),
       },
@@ -65,10 +63,10 @@ export class GatewayServices {
   }
 
   /**
-   * Picks a free port by a hash, and not the lowest: one that was just released may still get clients of its last
-   * Gateway.
+   * Allocates a free port by hash, not lowest first, because a just-released port may still get its old Gateway's
+   * traffic.
    */
-  #take(holder: string): number | undefined {
+  #allocatePort(holder: string): number | undefined {
     const { first, count } = gatewayPorts;
     for (let at = crc32c(utf8(holder)) >>> 0; this.#holders.size < count; at++) {
       if (this.#holders.getOrInsert(first + at % count, holder) === holder) return first + at % count;
