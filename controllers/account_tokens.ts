@@ -11,16 +11,16 @@ import { onAnyChange } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 /**
- * Fills Secrets of type `kubernetes.io/service-account-token`, and deletes those whose account is gone. The token is an
- * ordinary one that is bound to the Secret, so that this process needs no signing key.
+ * Populates `kubernetes.io/service-account-token` Secrets, and deletes those whose account is gone. Tokens come from
+ * TokenRequests bound to the Secret, so this process needs no signing key.
  */
 export function accountTokenController(
   { secrets, serviceAccounts }: Informers,
   client: RestClient,
   clusterCaPem: string,
 ): Controller {
-  const concerns = (secret: Readonly<Secret>) => accountNameOf(secret) !== undefined;
-  /** Until their accounts no longer list them. */
+  const isTokenSecret = (secret: Readonly<Secret>) => accountNameOf(secret) !== undefined;
+  /** Deleted Secrets, kept until they have been removed from their account's list. */
   const deleted = new Map<string, Readonly<Secret>>();
 
   async function issue({ metadata }: Readonly<Secret>, account: string): Promise<string> {
@@ -37,10 +37,10 @@ export function accountTokenController(
     name: "serviceaccount-token",
     queueName: "serviceaccount_tokens_secret",
     objects: secrets,
-    keys: () => secrets.list().filter(concerns).map(keyOf),
+    keys: () => secrets.list().filter(isTokenSecret).map(keyOf),
     subscribe(enqueue) {
-      const wake = (secret: Readonly<Secret>) => concerns(secret) && enqueue(keyOf(secret));
-      secrets.subscribe({ deleted: (secret) => concerns(secret) && deleted.set(keyOf(secret), secret) });
+      const wake = (secret: Readonly<Secret>) => isTokenSecret(secret) && enqueue(keyOf(secret));
+      secrets.subscribe({ deleted: (secret) => isTokenSecret(secret) && deleted.set(keyOf(secret), secret) });
       onAnyChange(secrets, wake);
       serviceAccounts.subscribe({
         deleted: ({ metadata }) => secrets.byIndex(index.namespace, metadata?.namespace ?? "").forEach(wake),
@@ -53,7 +53,7 @@ export function accountTokenController(
       const name = accountNameOf(secret);
       if (name === undefined) return;
       const namespace = secret.metadata?.namespace ?? "";
-      // Live: an account and its Secret usually come in one manifest.
+      // Bypass the cache, because an account and its Secret are usually created together.
       const account = await lookUp<ServiceAccount>(client, resources.serviceAccounts, name, namespace);
       if (present === undefined) {
         await context.execute(forgetSecret(secret, account));

@@ -32,10 +32,10 @@ interface Target {
   readonly scale: Scale;
 }
 
-/** Sizes what HorizontalPodAutoscalers point at, by its `/scale`. @param periodMs between two rounds of one autoscaler */
+/** Scales the targets of HorizontalPodAutoscalers through `/scale`. @param periodMs each autoscaler's sync period */
 export function autoscalerController(informers: Informers, client: RestClient, periodMs: number): Controller {
   const { horizontalPodAutoscalers: autoscalers, pods } = informers;
-  /** Both by the autoscaler's key. The histories' times leave out the clock's steps. */
+  /** Both maps are keyed by autoscaler. History timestamps exclude wall clock steps. */
   const histories = new Map<string, ScalingHistory>();
   const selectors = new Map<string, Selector>();
 
@@ -85,7 +85,10 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     return { pods: own, readings: await Promise.all(metrics.map((metric) => readMetric(client, metric, scope))) };
   }
 
-  /** Null when it was done. The size decided on is the precondition: a version would change with every status. */
+  /**
+   * Sets the replica count, and returns an error message or null. The precondition is the old count, because the
+   * resourceVersion changes with every status update.
+   */
   async function rescale({ info, scale }: Target, replicas: number): Promise<string | null> {
     const { name = "", namespace = "" } = scale.metadata ?? {};
     const patch = [{ op: "test", path: "/spec/replicas", value: scale.spec?.replicas }, {
@@ -134,14 +137,14 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     name: "horizontalpodautoscaler",
     objects: informers.horizontalPodAutoscalers,
     keys() {
-      // The recommendations made under another leader are unknown.
+      // Start afresh, because another leader may have made recommendations in the meantime.
       histories.clear();
       return autoscalers.list().map(keyOf);
     },
     subscribe(enqueue) {
       autoscalers.subscribe({
         added: (object) => enqueue(keyOf(object)),
-        // Not for its own status: rounds would follow each other faster than metrics can show their effect.
+        // Ignore status updates, or rounds would run faster than the metrics can reflect their effect.
         updated: (old, object) => !equalJson(old.spec, object.spec) && enqueue(keyOf(object)),
         deleted: (object) => forget(keyOf(object)),
       });
@@ -153,7 +156,7 @@ export function autoscalerController(informers: Informers, client: RestClient, p
       try {
         await context.execute(decide(reportRound(autoscaler, findings, context.now), periodMs));
       } catch (error) {
-        // No quick retry, for the same reason: the next round writes the status.
+        // Do not retry early, which would start another round too soon. The next round writes the status.
         const event = eventsFor(horizontalPodAutoscalers, autoscaler)(
           "Warning",
           "FailedUpdateStatus",

@@ -13,7 +13,7 @@ import { controllerFor } from "./object_controller.ts";
 import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
-/** Clears bootstrap tokens away when their time is over. */
+/** Deletes expired bootstrap tokens. */
 export function tokenCleaner({ secrets }: Informers): Controller {
   return controllerFor(secrets, {
     name: "token-cleaner",
@@ -24,8 +24,8 @@ export function tokenCleaner({ secrets }: Informers): Controller {
 }
 
 /**
- * Signs the kubeconfig in kube-public/cluster-info, where there is one, with each token that may: whoever was told a
- * token can then trust what anyone could have served.
+ * Signs the kubeconfig in kube-public/cluster-info with each signing token, so that a token's holder can verify the
+ * ConfigMap after fetching it over an untrusted connection.
  */
 export function bootstrapSigner({ configMaps, secrets }: Informers): Controller {
   return {
@@ -52,7 +52,7 @@ export function bootstrapSigner({ configMaps, secrets }: Informers): Controller 
   };
 }
 
-/** HS256 over the content, which the JWS itself leaves out (RFC 7515 appendix F). */
+/** Returns an HS256 JWS with a detached payload (RFC 7515 appendix F). */
 export async function detachedJws(content: string, keyId: string, secret: string): Promise<string> {
   const header = encodeBase64Url(utf8(JSON.stringify({ alg: "HS256", kid: keyId })));
   const hmac = { name: "HMAC", hash: "SHA-256" };

@@ -23,13 +23,13 @@ import type { Controller, ReconcileContext } from "./runner.ts";
 
 export interface Signing {
   readonly certificates: Certificates;
-  /** The cluster's certificate authority, PEM. */
+  /** The cluster's CA certificate and key, PEM-encoded. */
   readonly authority: { readonly cert: string; readonly key: string };
 }
 
 type Request = Readonly<CertificateSigningRequest>;
 
-/** Approves kubelets' requests for client certificates, signs what is approved, and clears away what is settled. */
+/** Approves kubelet client CSRs, signs approved CSRs, and garbage-collects old ones. */
 export function certificateRequestController(
   { certificateSigningRequests: requests }: Informers,
   client: RestClient,
@@ -54,8 +54,8 @@ export function certificateRequestController(
       usages: request.spec.usages ?? [],
       serial: random.bytes(16),
       ...validity(now, request.spec.expirationSeconds),
-      // A node whose certificate is not valid yet cannot ask for another one.
-      // A short life is left as it is: kubelets renew after a share of it.
+      // Backdate kubelet certificates: a node whose certificate is not yet valid cannot request another. Skip those
+      // with a requested lifetime, because kubelets renew after a fraction of it.
       ...request.spec.signerName.includes("kubelet") && request.spec.expirationSeconds === undefined &&
         { notBefore: now - limits.clockSetBackMs },
     });

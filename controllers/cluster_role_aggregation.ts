@@ -3,7 +3,7 @@ import { reconcileAggregation } from "./core/cluster_role_aggregation.ts";
 import type { Informers } from "./informers.ts";
 import type { Controller } from "./runner.ts";
 
-/** Keeps the rules of aggregated ClusterRoles: `view`, `edit`, `admin`, and those that people make. */
+/** Maintains the rules of aggregated ClusterRoles, such as `view`, `edit` and `admin`. */
 export function clusterRoleAggregationController({ clusterRoles }: Informers): Controller {
   const aggregated = () => clusterRoles.list().filter((role) => role.aggregationRule !== undefined).map(keyOf);
   return {
@@ -12,7 +12,7 @@ export function clusterRoleAggregationController({ clusterRoles }: Informers): C
     objects: clusterRoles,
     keys: aggregated,
     subscribe(enqueue) {
-      // Roles are few and change seldom: whichever changes, all that are put together are looked at again.
+      // ClusterRoles are few and rarely change, so any change requeues all aggregated roles.
       const all = () => aggregated().forEach((key) => enqueue(key));
       clusterRoles.subscribe({ added: all, updated: all, deleted: all });
     },

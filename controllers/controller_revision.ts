@@ -3,7 +3,7 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Informers } from "./informers.ts";
 import { claimable } from "./owned.ts";
 
-/** The revisions as a core needs them: see `historyOf` and `claimRevisions`. */
+/** The ControllerRevisions that `historyOf` and `claimRevisions` need. */
 export interface RevisionsView {
   /** The revisions in the owner's namespace that it controls, or that have no controller. */
   readonly revisions: readonly Readonly<ControllerRevision>[];

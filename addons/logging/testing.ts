@@ -8,7 +8,7 @@ import * as limits from "./limits.ts";
 import { createHandler } from "./store/handler.ts";
 import { LogStore, type StoreDeps, type StoreOptions } from "./store/store.ts";
 
-/** A token is the one namespace that its bearer may read. Who shows none may do everything. */
+/** A fake authorizer: the token names the one namespace that may be read, and no token allows everything. */
 const requestAuth: RequestAuth = {
   proxyNames: [],
   auth: {
@@ -21,10 +21,10 @@ const requestAuth: RequestAuth = {
   },
 };
 
-/** The day before Europe's clocks go forward. */
+/** The day before daylight saving time starts in Europe. */
 export const sampleStartMs = Date.parse("2026-03-28T00:00:00Z");
 
-/** A store on real SQLite in a directory that goes with it, asked through its handler. Its wall clock stands still. */
+/** Opens a store on real SQLite in a temporary directory, with a frozen wall clock and a client for its handler. */
 export async function testStore(options: Partial<StoreOptions> = {}, replaced: Partial<StoreDeps> = {}) {
   const platform = createDenoPlatform({ component: "test" });
   const directory = options.directory ?? await Deno.makeTempDir({ prefix: "sauropod-logs-" });
@@ -57,7 +57,7 @@ export async function testStore(options: Partial<StoreOptions> = {}, replaced: P
   };
 }
 
-/** `ask("POST /_search", {...})` is the answer's JSON. */
+/** Returns a client for which `ask("POST /_search", {...})` resolves to the parsed response. */
 export function askBy(fetch: (path: string, init: RequestInit) => Promise<Response>) {
   return async (line: string, given?: unknown, token?: string) => {
     const [method = "", path = ""] = line.split(" ");
@@ -86,7 +86,7 @@ export const sampleMessages = [
   "",
 ];
 
-/** Over three days, in no order. */
+/** Generates documents with unordered timestamps over three days. */
 export function sampleDocuments(count: number, seed = 1) {
   const random = prng(seed);
   const pick = <T>(...choices: T[]) => choices[random.int(choices.length)];
@@ -211,7 +211,7 @@ export const sampleAggregations: readonly object[] = [
   { max: { field: "@timestamp" } },
 ];
 
-/** Whole requests, whose answers have one right order. */
+/** Complete search requests whose results have a deterministic order. */
 export const sampleSearches: readonly object[] = [
   ...sampleQueries.map((query) => ({ query, sort: ["n"], size: 500, _source: false })),
   ...sampleAggregations.map((a) => ({ size: 0, aggs: { a } })),

@@ -1,33 +1,33 @@
 import type { Json } from "../../api/json_value.ts";
 
-/** A field's value: text, or a number, which dates (milliseconds since the epoch) and truth (0, 1) are too. */
+/** A field value. Dates are milliseconds since the epoch, and booleans are 0 or 1. */
 export type Value = string | number;
 
 export type FieldType = "text" | "keyword" | "long" | "double" | "date" | "boolean";
 
 export interface Field {
-  /** With dots. */
+  /** The full dotted name. */
   readonly name: string;
   readonly type: FieldType;
-  /** Stands for the name in the index. */
+  /** The ID that replaces the name in index tokens. */
   readonly id: number;
 }
 
-/** An index's mapping, by name. It only grows. */
+/** An index's mapping, by field name. Fields are never removed. */
 export type Fields = ReadonlyMap<string, Field>;
 
-/** A stored document as a search meets it. Its methods read the disk; the rest is known from the index. */
+/** A stored document during a search. The properties come from the index; the methods may read from disk. */
 export interface Line {
   readonly index: string;
   readonly fields: Fields;
   readonly timeMs: number;
-  /** Counts up over the whole store; `_seq_no` to clients. */
+  /** The store-wide sequence number, exposed as `_seq_no`. */
   readonly arrival: number;
   stored(): { readonly id: string; readonly source: string };
   values(field: Field): readonly Value[];
 }
 
-/** Both ends are part of it. */
+/** An inclusive range. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -35,24 +35,24 @@ export interface Span {
 
 /** A log entry as the collector sends it. */
 export interface Entry {
-  /** The same whenever the same line is sent, so that it is stored once. */
+  /** A deterministic ID, so that a resent line is stored only once. */
   readonly id: string;
   readonly timeMs: number;
-  /** Within the millisecond. */
+  /** The nanoseconds within the millisecond. */
   readonly nanos: number;
   readonly text: string;
   /** The fields parsed from the text, which a store's mapping may refuse. */
   readonly fields: Json;
   readonly origin: Origin;
-  /** It was refused once, and is now its text alone. */
+  /** The entry was rejected once and has been reduced to its text. */
   readonly isPlain?: true;
 }
 
 /** The fields that all entries of one container, or of one tag, share. */
 export interface Origin {
-  /** The beginning of the index's name, which ends with the day. */
+  /** The index name prefix, to which the date is appended. */
   readonly prefix: string;
   readonly fields: Json;
-  /** For Loki. */
+  /** The stream labels for Loki. */
   readonly labels: Readonly<Record<string, string>>;
 }

@@ -11,7 +11,7 @@ export interface HandlerDeps extends RequestAuth {
   readonly isReady: () => boolean;
 }
 
-/** Every pod can reach this server, so it asks the API server about each caller, however the request came. */
+/** Creates the HTTP handler. It authorizes each caller itself, because any pod can reach this server directly. */
 export function createHandler({ view, clock, isReady, ...requestAuth }: HandlerDeps): HttpHandler {
   const model = createOpenModelHandler(view, clock);
   return withStatus(async (request, context) => {
@@ -40,7 +40,7 @@ export function createHandler({ view, clock, isReady, ...requestAuth }: HandlerD
   });
 }
 
-/** Heapster's model API, for whoever asks. */
+/** Creates an unauthenticated handler for Heapster's model API. */
 export function createOpenModelHandler(view: MetricsView, clock: Clock): HttpHandler {
   return withStatus(({ url, method }) => {
     const { pathname: path, searchParams } = new URL(url);

@@ -9,14 +9,14 @@ const { manifest, namespace, rule } = common;
 const name = "metrics-server";
 
 export const metricsServer = {
-  /** The name of the Secret with the server's certificate, and the host that the certificate has to name. */
+  /** The Secret with the server's certificate, which must be valid for `host`. */
   secret: `${name}-tls`,
   host: `${name}.${namespace}.svc`,
   port: 4443,
   certificateDirectory: "/etc/metrics-server",
 };
 
-/** In the order in which they are made. @param serving signed by itself */
+/** Returns the add-on's objects in creation order. @param serving a self-signed certificate */
 export function metricsObjects(serving: KeyPair): common.Manifest[] {
   const labels = common.labelsOf(name);
   const { port, secret, certificateDirectory } = metricsServer;

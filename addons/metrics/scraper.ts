@@ -7,23 +7,23 @@ import * as limits from "./limits.ts";
 
 export interface ScraperOptions<State> {
   readonly intervalMs: number;
-  /** Closed with the scraper. */
+  /** The HTTP client, which the scraper closes when it stops. */
   readonly http: HttpClient;
   readonly headers: () => Record<string, string>;
-  /** Null: it is no target, or none any more. */
+  /** Returns the URL to scrape, or null if the key is not (or no longer) a target. */
   readonly urlOf: (key: string) => string | null;
   readonly read: (samples: readonly Sample[], before: State | undefined, nowMs: number, key: string) => State;
 }
 
 export interface Scraper<State> {
-  /** The states of the targets whose last scrape succeeded: no value is better to scale by than an old one. */
+  /** The state of each target whose last scrape succeeded. For autoscaling, no value is safer than a stale one. */
   readonly states: ReadonlyMap<string, State>;
-  /** Asks it from now on, for as long as it has a URL. */
+  /** Starts scraping a target, and continues for as long as it has a URL. */
   follow(key: string): void;
   stop(): Promise<void>;
 }
 
-/** Each target has its own turn, so that one that hangs does not delay the others. */
+/** Starts a scraper that schedules each target independently, so that one that hangs does not delay the others. */
 export function startScraper<State>(
   options: ScraperOptions<State>,
   { clock, timers, log }: Pick<Platform, "clock" | "timers" | "log">,
@@ -32,14 +32,14 @@ export function startScraper<State>(
   const states = new Map<string, State>();
   const followed = new Set<string>();
   const failing = new Set<string>();
-  const underWay = new Set<AbortController>();
+  const inFlight = new Set<AbortController>();
   let isStopped = false;
 
   async function scrape(key: string): Promise<void> {
     const url = isStopped ? null : options.urlOf(key);
     if (url === null) return [states, followed, failing].forEach((each) => each.delete(key));
     const attempt = new AbortController();
-    underWay.add(attempt);
+    inFlight.add(attempt);
     const timer = timers.schedule(limits.scrapeTimeoutMs, () => attempt.abort(new Error("no answer in time")));
     try {
       const init = { headers: options.headers(), signal: attempt.signal, redirect: "manual" } as const;
@@ -52,7 +52,7 @@ export function startScraper<State>(
       states.delete(key);
     }
     timer.cancel();
-    underWay.delete(attempt);
+    inFlight.delete(attempt);
     queue.addAfter(key, options.intervalMs);
   }
 
@@ -68,7 +68,7 @@ export function startScraper<State>(
       if (isStopped) return;
       isStopped = true;
       queue.shutdown();
-      for (const attempt of underWay) attempt.abort();
+      for (const attempt of inFlight) attempt.abort();
       await working;
       options.http.close();
     },

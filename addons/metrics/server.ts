@@ -15,13 +15,10 @@ import { startScraper } from "./scraper.ts";
 import type { MetricsView, UsageFunction } from "./types.ts";
 
 export interface MetricsConfig extends ExtensionOptions {
-  /**
-   * The CA of the kubelets' certificates, and the credential that they are shown: a certificate, or a token that is not
-   * "".
-   */
+  /** The kubelets' CA, and the credential to present to them: a client certificate or a non-empty token. */
   readonly kubelets: Partial<TlsIdentity> & { readonly token: () => string };
   readonly resolutionMs?: number | undefined;
-  /** Where Heapster's model API is served as Heapster did it: without TLS, to everybody. */
+  /** The address for Heapster's model API, served without TLS or authentication as Heapster did. */
   readonly heapsterAddress?: Address | undefined;
   readonly simulatedUsage?: UsageFunction | undefined;
 }
@@ -66,7 +63,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
     headers: () => ({ accept: "text/plain;version=0.0.4" }),
     urlOf(uid) {
       const [pod] = pods.byIndex("scraped", uid);
-      // The address of a pod on a hollow node is made up, and may be somebody else's.
+      // Never dial a pod on a hollow node: its address is fake and may belong to a real host.
       return pod === undefined || realNode(pod.spec?.nodeName) === undefined ? null : metricsUrlOf(pod);
     },
     read: readSeries,
@@ -76,7 +73,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
   });
   let simulated = { untilMs: -Infinity, meters: new Map<string, NodeMeters>() };
 
-  /** The meters of hollow nodes are computed on request, so that thousands of them cost nothing until then. */
+  /** Returns a node's meters. Those of hollow nodes are computed lazily, since there may be thousands. */
   function metersOf(node: string): NodeMeters | undefined {
     if (realNode(node) !== undefined) return kubelets.states.get(node);
     if (clock.monotonic() >= simulated.untilMs) {
@@ -150,7 +147,7 @@ function slimNode({ metadata, status }: Node): Node {
   };
 }
 
-/** Every pod of the cluster is held. */
+/** Strips a pod to the fields that are needed, because every running pod is cached. */
 function slim({ metadata, spec, status }: Pod): Pod {
   const { managedFields: _managed, annotations = {}, ...kept } = metadata ?? {};
   const ours = Object.entries(annotations).filter(([key]) => /^(prometheus\.io|sauropod\.dev)\//.test(key));

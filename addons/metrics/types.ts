@@ -6,15 +6,15 @@ import type { NodeMeters } from "./core/usage.ts";
 /** The data from which responses are built. */
 export interface MetricsView {
   nodes(): readonly Readonly<Node>[];
-  /** @param namespace "": of all */
+  /** @param namespace "" for all namespaces */
   pods(namespace: string): readonly Readonly<Pod>[];
   metersOf(node: string): NodeMeters | undefined;
   readonly history: Pick<History, "of">;
-  /** Each pod's own metrics, by its UID. */
+  /** Each pod's custom metrics, by pod UID. */
   readonly series: ReadonlyMap<string, PodSeries>;
 }
 
-/** A request's path in its parts, "" for those that it does not have, and its query. */
+/** A parsed request. Path parts that are absent are "". */
 export interface Question {
   readonly group: string;
   readonly version: string;

@@ -1,4 +1,4 @@
-/** The kinds of autoscaling.k8s.io/v1. The recommender is one of the controller manager's. */
+/** The CRDs of autoscaling.k8s.io/v1. The recommender runs in the controller manager. */
 import { clusterRoleBindings, clusterRoles } from "../../api/resources.ts";
 import { recommenderRole, usageCheckpoints, verticalAutoscalers } from "../../api/vertical_autoscalers.ts";
 import { type Manifest, manifest, partOfRole, rule } from "../common/manifests.ts";
@@ -76,7 +76,7 @@ const checkpoint = object({
   }),
 });
 
-/** In the order in which they are made. */
+/** Returns the add-on's objects in creation order. */
 export function vpaObjects(): Manifest[] {
   const { group, resource } = verticalAutoscalers;
   const role = { name: recommenderRole };

@@ -20,11 +20,11 @@ const onlyKey = "pool";
 
 export interface Scaling {
   readonly timers: ScalingTimers;
-  /** A new one each time, without nodes and pods. */
+  /** Returns a new, empty scheduling simulation. */
   fit(): Fit;
 }
 
-/** Adds machines for Pending pods, and removes those that the cluster can do without. */
+/** Adds machines for Pending pods and removes unneeded machines. */
 export function clusterAutoscaler(
   informers: CloudInformers,
   pool: Pool,
@@ -35,10 +35,10 @@ export function clusterAutoscaler(
   const addedTotal = metrics.counter("cluster_autoscaler_scaled_up_nodes_total", "Machines that were added.");
   const removedTotal = metrics.counter("cluster_autoscaler_scaled_down_nodes_total", "Machines that were removed.");
   let template: Template | undefined;
-  /** When each machine was first seen without a Node, monotonic. */
+  /** The monotonic time at which each machine was first seen without a Node. */
   let missedAt = new Map<string, number>();
-  /** The last message that each refused pod got, by UID. */
-  let told = new Map<string | undefined, string>();
+  /** The last NotTriggerScaleUp message recorded for each pod, by UID. */
+  let lastMessages = new Map<string | undefined, string>();
 
   async function viewPool(): Promise<PoolView | undefined> {
     const { instances, vacancies } = await pool.list(nodes.list());
@@ -47,7 +47,7 @@ export function clusterAutoscaler(
     const model = instances.map(({ name }) => nodes.get(name)).find((node) => node?.status?.allocatable !== undefined);
     template = model === undefined ? template ?? rememberedTemplate(status.list()[0]) : templateOf(model);
     if (template !== undefined) return { min: pool.min, max: pool.max, instances, vacancies, template };
-    // Only a first machine can show what they are like.
+    // Without a node template, create one machine to learn it from.
     if (instances.length === 0 && (pool.min > 0 || pods.list().some(needsScaleUp))) {
       await pool.create(vacancies.slice(0, 1).map(({ name }) => name));
     }
@@ -67,29 +67,31 @@ export function clusterAutoscaler(
     return planRound(cluster, fit(), timers, clock.now());
   }
 
-  function tell(pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string): void {
+  function recordPodEvent(pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string): void {
     recorder.event(referenceTo(podsInfo, pod), type, reason, message);
   }
 
   async function grow({ added, helped, refused }: Growth, size: number): Promise<void> {
     for (const [pod, why] of refused) {
-      if (told.get(pod.metadata?.uid) === why) continue;
-      tell(pod, "Normal", "NotTriggerScaleUp", `pod didn't trigger scale-up: ${why}`);
+      if (lastMessages.get(pod.metadata?.uid) === why) continue;
+      recordPodEvent(pod, "Normal", "NotTriggerScaleUp", `pod didn't trigger scale-up: ${why}`);
     }
-    told = new Map([...refused].map(([pod, why]) => [pod.metadata?.uid, why]));
+    lastMessages = new Map([...refused].map(([pod, why]) => [pod.metadata?.uid, why]));
     if (added.length === 0) return;
     const change = `[{workers ${size}->${size + added.length} (max: ${pool.max})}]`;
-    for (const pod of helped) tell(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: ${change}`);
+    for (const pod of helped) recordPodEvent(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: ${change}`);
     try {
       await pool.create(added);
     } catch (error) {
-      for (const pod of helped) tell(pod, "Warning", "FailedScaleUp", `Scale-up failed: ${errorMessage(error)}`);
+      for (const pod of helped) {
+        recordPodEvent(pod, "Warning", "FailedScaleUp", `Scale-up failed: ${errorMessage(error)}`);
+      }
       throw error;
     }
     addedTotal.add(added.length);
   }
 
-  /** A budget may refuse: the next round asks again. */
+  /** Evicts a pod. If a PodDisruptionBudget blocks the eviction, the next round retries. */
   async function evict(pod: Readonly<Pod>): Promise<void> {
     const { name = "", namespace = "", uid } = pod.metadata ?? {};
     try {
@@ -99,7 +101,7 @@ export function clusterAutoscaler(
         metadata: { name, namespace },
         deleteOptions: { preconditions: { uid } },
       });
-      tell(pod, "Normal", "ScaleDown", "deleting pod for node scale down");
+      recordPodEvent(pod, "Normal", "ScaleDown", "deleting pod for node scale down");
     } catch (error) {
       log.debug("cannot evict yet", { namespace, name, error: errorMessage(error) });
     }

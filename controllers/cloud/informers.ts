@@ -23,7 +23,7 @@ export interface CloudInformers {
   readonly all: readonly Watched[];
 }
 
-/** Not started yet. */
+/** Creates the informers without starting them. */
 export function createCloudInformers(client: RestClient, deps: InformerDeps): CloudInformers {
   const all: Watched[] = [];
   function inform<T extends KubeObject>(info: resources.ResourceInfo, options: InformerOptions<T> = {}): Informer<T> {

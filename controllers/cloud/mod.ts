@@ -1,4 +1,4 @@
-/** The controllers that need a cloud: a process of their own, which clusters without one do not have (ADR 50). */
+/** The controllers that need a cloud provider. They run in a separate process, only in cloud clusters (ADR 50). */
 import { createEventRecorder, type RestClient } from "../../client/mod.ts";
 import type { Component, Platform } from "../../platform/mod.ts";
 import { createRunner } from "../runner.ts";
@@ -14,11 +14,14 @@ export type { CloudProvider, Pool } from "./provider.ts";
 
 export interface CloudManagerConfig {
   readonly provider: CloudProvider;
-  /** For a provider with a pool. `fit` is called once `ready` has resolved. */
+  /** Autoscaling settings, for a provider with a pool. `fit` is called only after `ready` has resolved. */
   readonly scaling?: Scaling & { readonly ready: Promise<void> };
 }
 
-/** There is no election: start one. `stop` does not wait for a call to the provider, which may take minutes. */
+/**
+ * Starts the cloud controllers. There is no leader election, so run only one instance. `stop` does not wait for
+ * provider calls, which may take minutes.
+ */
 export function startCloudManager(
   { provider, scaling }: CloudManagerConfig,
   deps: { readonly client: RestClient } & Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics">,

@@ -8,7 +8,7 @@ import { forgetNode, initializeNode } from "./core/instance.ts";
 import type { CloudInformers } from "./informers.ts";
 import type { CloudProvider } from "./provider.ts";
 
-/** Gives Nodes their machines' metadata, and deletes those whose machine is gone. Nodes from elsewhere are left alone. */
+/** Initializes Nodes from instance metadata and deletes those whose instance is gone. Other Nodes are ignored. */
 export function cloudNodeController({ nodes }: CloudInformers, provider: CloudProvider): Controller {
   return {
     name: "cloud-node",
@@ -21,7 +21,7 @@ export function cloudNodeController({ nodes }: CloudInformers, provider: CloudPr
       if (node === undefined) return;
       const instance = await provider.instance(key);
       if (instance !== undefined) {
-        // No change tells of a machine's end.
+        // Poll an unready node, because no event signals that its machine was deleted.
         const requeueAfterMs = isNodeReady(node) ? undefined : limits.instanceLookMs;
         await context.execute(decide(initializeNode(node, instance), requeueAfterMs));
       } else if (!isNodeReady(node) && node.spec?.providerID?.startsWith(`${provider.name}://`)) {

@@ -1,29 +1,29 @@
 import type { Node } from "../../api/gen/types.ts";
 import type { Instance } from "./core/instance.ts";
 
-/** All that the controllers ask of a cloud. A call that rejects is made again later. docs/development/add-a-cloud-provider.md */
+/** The interface to a cloud. Failed calls are retried. See docs/development/add-a-cloud-provider.md. */
 export interface CloudProvider {
-  /** The scheme of its provider ids. */
+  /** The URI scheme of the cloud's provider IDs. */
   readonly name: string;
-  /** The machine behind a Node; undefined: the cloud has none of that name. */
+  /** Returns the machine behind a Node, or undefined if the cloud has none with that name. */
   instance(nodeName: string): Promise<Instance | undefined>;
-  /** Absent: nobody adds or removes machines. */
+  /** The autoscaled pool. If it is absent, machines are never added or removed. */
   readonly pool?: Pool;
 }
 
-/** Machines of one size that come and go. */
+/** An autoscaled group of identical machines. */
 export interface Pool {
   readonly min: number;
   readonly max: number;
   /**
-   * Lists the instances that exist or are being created, and the vacancies for new ones, the preferred first.
-   * @param nodes whose names are taken
+   * Lists the instances that exist or are being created, and the free slots for new ones in order of preference.
+   * @param nodes the existing nodes, whose names are unavailable
    */
   list(
     nodes: readonly Readonly<Node>[],
   ): Promise<{ readonly instances: readonly Instance[]; readonly vacancies: readonly Instance[] }>;
-  /** When it resolves, `list` has them as instances. Their Nodes may come later. */
+  /** Creates instances. Once it resolves, `list` returns them, but their Nodes may register later. */
   create(names: readonly string[]): Promise<void>;
-  /** Removes instances whose pods have left, except for daemons and static pods. It may leave their Nodes behind. */
+  /** Removes drained instances, which run only DaemonSet and static pods. It need not delete their Nodes. */
   remove(names: readonly string[]): Promise<void>;
 }

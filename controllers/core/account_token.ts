@@ -7,12 +7,12 @@ import { decide, type Decision } from "./action.ts";
 const nameAnnotation = "kubernetes.io/service-account.name";
 const uidAnnotation = "kubernetes.io/service-account.uid";
 
-/** The ServiceAccount whose token a Secret is to hold; undefined for Secrets of other types. */
+/** Returns the ServiceAccount name of a token Secret, or undefined for other Secret types. */
 export function accountNameOf({ type, metadata }: Readonly<Secret>): string | undefined {
   return type === "kubernetes.io/service-account-token" ? metadata?.annotations?.[nameAnnotation] : undefined;
 }
 
-/** A later account of the same name is another one. */
+/** Returns whether a Secret belongs to the account. A recreated account with the same name does not match. */
 export function belongsTo(
   secret: Readonly<Secret>,
   account: Readonly<ServiceAccount> | undefined,
@@ -21,7 +21,7 @@ export function belongsTo(
   return account !== undefined && (uid === "" || uid === account.metadata?.uid);
 }
 
-/** Puts into the Secret what it lacks of `texts`. */
+/** Patches the Secret if any entry of `texts` is missing or different. */
 export function fillSecret(
   secret: Readonly<Secret>,
   account: Readonly<ServiceAccount>,
@@ -33,7 +33,7 @@ export function fillSecret(
   return decide([{ kind: "patch", info: secrets, object: secret, patch }]);
 }
 
-/** Takes a token Secret that is gone off its account's list. */
+/** Removes a deleted token Secret from its account's `secrets` list. */
 export function forgetSecret(secret: Readonly<Secret>, account: Readonly<ServiceAccount> | undefined): Decision {
   if (!belongsTo(secret, account)) return decide([]);
   const kept = (account.secrets ?? []).filter(({ name }) => name !== secret.metadata?.name);

@@ -2,18 +2,18 @@ import { compareStrings } from "../../api/go_text.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 
-/** An Event to record. In `message`, `{name}` stands for the written object's name and `{error}` for what failed. */
+/** An Event to record. In `message`, `{name}` is replaced by the written object's name and `{error}` by the error. */
 export interface PendingEvent {
   readonly info: ResourceInfo;
   readonly about: Readonly<KubeObject>;
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   readonly message: string;
-  /** The component to name, where upstream has another one than the controller's for this. */
+  /** Overrides the reporting component, where upstream uses a different one for this Event. */
   readonly source?: string;
 }
 
-/** Makes what is announced about one object. */
+/** Returns a factory for Events about one object. */
 export function eventsFor(
   info: ResourceInfo,
   about: Readonly<KubeObject>,
@@ -26,20 +26,20 @@ export interface Adopter {
   readonly object: Readonly<KubeObject>;
 }
 
-interface Announced {
+interface WithEvents {
   readonly done?: PendingEvent;
   readonly failed?: PendingEvent;
 }
 
 /**
- * A write that a core asks for. The runner performs them in order, and stops at the first failure. Each carries its
- * precondition: the resourceVersion of the object it was decided on, or its UID.
+ * A write requested by a reconciler. The runner performs actions in order and stops at the first failure. Each has a
+ * precondition: the resourceVersion or UID of the object that the decision was based on.
  */
 export type Action =
-  | ({ readonly kind: "create"; readonly info: ResourceInfo; readonly object: KubeObject } & Announced)
-  /** The same for many, by slow start: a failure in a batch keeps the later batches from being tried. */
-  | ({ readonly kind: "createMany"; readonly info: ResourceInfo; readonly objects: readonly KubeObject[] } & Announced)
-  /** PUT of the whole, or of the status; the object's resourceVersion is the precondition. */
+  | ({ readonly kind: "create"; readonly info: ResourceInfo; readonly object: KubeObject } & WithEvents)
+  /** Creates objects in slow-start batches. A failure skips the remaining batches. */
+  | ({ readonly kind: "createMany"; readonly info: ResourceInfo; readonly objects: readonly KubeObject[] } & WithEvents)
+  /** A PUT of the object or its status, conditional on its resourceVersion. */
   | { readonly kind: "update" | "updateStatus"; readonly info: ResourceInfo; readonly object: KubeObject }
   /** JSON merge patch. `object`'s uid and, unless `anyVersion`, its resourceVersion are the preconditions. */
   | ({
@@ -49,20 +49,20 @@ export type Action =
     readonly patch: Readonly<Record<string, unknown>>;
     readonly subresource?: string;
     readonly anyVersion?: boolean;
-    /** The precondition is the version that the action before this one wrote, of the same object. */
+    /** Use the resourceVersion returned by the previous action, which wrote the same object, as the precondition. */
     readonly followsLast?: boolean;
-    /** The object that becomes the owner by this write. A further precondition is that it is not being deleted. */
+    /** The owner that this patch adds. The patch is applied only if that owner is not being deleted. */
     readonly adopter?: Adopter;
-  } & Announced)
+  } & WithEvents)
   | ({
     readonly kind: "delete";
     readonly info: ResourceInfo;
     readonly objects: readonly Readonly<KubeObject>[];
     readonly gracePeriodSeconds?: number;
     readonly propagationPolicy?: "Foreground" | "Background" | "Orphan";
-    /** Refuse when the object changed since, not only when it is another one. */
+    /** Also require an unchanged resourceVersion, not just the same UID. */
     readonly sameVersion?: boolean;
-  } & Announced)
+  } & WithEvents)
   | { readonly kind: "announce"; readonly event: PendingEvent };
 
 export interface Decision {
@@ -71,7 +71,7 @@ export interface Decision {
   readonly requeueAfterMs?: number;
 }
 
-/** Adds or removes a finalizer; nothing where the object is as wanted. */
+/** Returns the action that adds or removes a finalizer, or none if no change is needed. */
 export function setFinalizer(
   info: ResourceInfo,
   object: Readonly<KubeObject>,
@@ -84,25 +84,25 @@ export function setFinalizer(
   return [{ kind: "patch", info, object, patch: { metadata: { finalizers } } }];
 }
 
-/** The sooner of two waits. */
+/** Returns the shorter of two optional delays. */
 export function sooner(a: number | undefined, b: number | undefined): number | undefined {
   if (a === undefined) return b;
   return b === undefined ? a : Math.min(a, b);
 }
 
-/** A decision without a wait when there is none. */
+/** Builds a Decision with an optional requeue delay. */
 export function decide(actions: readonly Action[], requeueAfterMs?: number): Decision {
   return requeueAfterMs === undefined ? { actions } : { actions, requeueAfterMs: Math.max(0, requeueAfterMs) };
 }
 
-/** `object` without the named fields that are 0: Go leaves them out, and a re-read status must equal the one written. */
+/** Removes the given fields if they are 0, like Go's omitempty, so that a status compares equal when read back. */
 export function withoutZeros<T extends object>(object: T, fields: readonly (keyof T)[]): T {
   const copy = { ...object };
   for (const field of fields) if (copy[field] === 0) delete copy[field];
   return copy;
 }
 
-/** Order of creation, then by name: the order in which cores go through objects. */
+/** Compares by creation time and then by name, the order in which reconcilers process objects. */
 export function byCreation(a: Readonly<KubeObject>, b: Readonly<KubeObject>): number {
   return compareStrings(a.metadata?.creationTimestamp ?? "", b.metadata?.creationTimestamp ?? "") ||
     compareStrings(a.metadata?.name ?? "", b.metadata?.name ?? "");

@@ -17,8 +17,8 @@ import { applyScalingBehavior, type ScalingHistory, withChange } from "./autosca
 import { type Failure, type Proposal, propose, type Reading } from "./autoscaler_metrics.ts";
 import type { Problem } from "./autoscaler_replicas.ts";
 
-/** --horizontal-pod-autoscaler-tolerance */
-const usualTolerance = "0.1";
+/** The default of --horizontal-pod-autoscaler-tolerance. */
+const defaultTolerance = "0.1";
 
 export interface AutoscalerView {
   readonly spec: V2HorizontalPodAutoscalerSpec;
@@ -26,7 +26,7 @@ export interface AutoscalerView {
   /** The replica counts in the spec and the status of the target's scale. */
   readonly replicas: number;
   readonly presentReplicas: number;
-  /** The target's pods with a reading for each metric, or why its selector is of no use. */
+  /** The target's pods and a reading for each metric, or the reason that its selector is unusable. */
   readonly measured: { readonly pods: readonly Readonly<Pod>[]; readonly readings: readonly Reading[] } | Refusal;
   readonly history: ScalingHistory | undefined;
 }
@@ -39,7 +39,7 @@ export interface Refusal extends Problem {
 export interface Findings {
   readonly verdicts: readonly NewCondition[];
   readonly events: readonly Pick<PendingEvent, "type" | "reason" | "message">[];
-  /** In place of what the status says of these. */
+  /** The status fields to overwrite. */
   readonly figures: Partial<V2HorizontalPodAutoscalerStatus>;
 }
 
@@ -48,7 +48,7 @@ export interface Round extends Findings {
   readonly rescale?: { readonly from: number; readonly to: number; readonly why: string };
 }
 
-/** Decides on a size. Where the round has a `rescale`, the shell tries it and tells {@linkcode afterRescale}. */
+/** Computes the desired size. If `rescale` is set, the caller applies it and then calls {@linkcode afterRescale}. */
 export function planRound(view: AutoscalerView, now: number): Round {
   const { replicas, measured, spec: { minReplicas = 1, maxReplicas } } = view;
   const round: Round = {
@@ -86,11 +86,11 @@ export function planRound(view: AutoscalerView, now: number): Round {
   const outcomes = (view.spec.metrics ?? []).map((metric, i) =>
     propose(metric, measured.readings[i] ?? [], workload, view.namespace, now)
   );
-  return weigh(round, view, outcomes, now);
+  return combineProposals(round, view, outcomes, now);
 }
 
-/** The metric that asks for most decides. One that cannot be read might ask for more: then nothing shrinks. */
-function weigh(
+/** Picks the largest proposal. Scale-down is skipped if a metric failed, since it might have proposed more. */
+function combineProposals(
   begun: Round,
   { spec, replicas: current }: AutoscalerView,
   outcomes: readonly (Proposal | Failure)[],
@@ -100,7 +100,7 @@ function weigh(
   const [best] = outcomes.filter((each) => "replicas" in each).sort((a, b) => b.replicas - a.replicas);
   const round = add(begun, {
     events: failures.map(({ reason, problem }) => warning(reason, problem)),
-    // An empty entry keeps the others at their metric's index.
+    // A failed metric gets an empty entry, so that the indexes match those of the spec.
     figures: { currentMetrics: outcomes.map((each) => "status" in each ? each.status : { type: "" }) },
   });
   if (best === undefined || (failures.length > 0 && best.replicas < current)) {
@@ -126,7 +126,7 @@ function weigh(
   return { ...judged, rescale: { from: current, to: replicas, why } };
 }
 
-/** @param problem why the target's scale could not be written; null: it was */
+/** @param problem the error from updating the target's scale, or null on success */
 export function afterRescale(round: Round, problem: string | null, now: number): Round {
   const { from, to, why } = must(round.rescale, "only a planned rescale is tried");
   const message = `New size: ${to}; reason: ${why}`;
@@ -151,7 +151,7 @@ export function withoutScale({ problem }: Problem): Findings {
   };
 }
 
-/** The events, and the status where it has changed. */
+/** Returns the actions that record the round's events and update the status if it changed. */
 export function reportRound(
   autoscaler: Readonly<V2HorizontalPodAutoscaler>,
   findings: Findings,
@@ -181,7 +181,7 @@ function add(round: Round, { verdicts = [], events = [], figures }: Partial<Find
 }
 
 function toleranceOf(rules: V2HPAScalingRules | undefined): number {
-  return Number(parseQuantity(rules?.tolerance ?? usualTolerance).nanos) / 1e9;
+  return Number(parseQuantity(rules?.tolerance ?? defaultTolerance).nanos) / 1e9;
 }
 
 function able(status: "True" | "False", reason: string, was: string): NewCondition {

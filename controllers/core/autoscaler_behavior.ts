@@ -1,28 +1,28 @@
-/** From what the metrics ask for to what is done: stabilization windows, rates and bounds (KEP-853). */
+/** Applies stabilization windows, rate limits and bounds to a recommended replica count (KEP-853). */
 import type { NewCondition } from "../../api/conditions.ts";
 import type { V2HorizontalPodAutoscalerSpec, V2HPAScalingRules } from "../../api/gen/types.ts";
 
-/** --horizontal-pod-autoscaler-downscale-stabilization */
+/** The default of --horizontal-pod-autoscaler-downscale-stabilization. */
 const downWindowSeconds = 300;
-/** The longest period that validation lets a policy have. */
+/** The longest policy period that validation allows. */
 const periodSecondsMax = 1_800;
 
-interface Note {
+interface HistoryEntry {
   /** Milliseconds since the epoch. */
   readonly at: number;
   readonly replicas: number;
 }
 
-/** Kept in memory alone, as upstream: a new leader begins as if the present size had just been recommended. */
+/** Kept only in memory, as upstream does. A new leader treats the current size as just recommended. */
 export interface ScalingHistory {
-  readonly recommendations: readonly Note[];
-  /** Replicas added, or taken away where negative. */
-  readonly changes: readonly Note[];
+  readonly recommendations: readonly HistoryEntry[];
+  /** Past scaling events. A negative count means that replicas were removed. */
+  readonly changes: readonly HistoryEntry[];
 }
 
 /** The history with all its times moved by `byMs`. */
 export function shifted({ recommendations, changes }: ScalingHistory, byMs: number): ScalingHistory {
-  const shift = (notes: readonly Note[]) => notes.map((note) => ({ ...note, at: note.at + byMs }));
+  const shift = (notes: readonly HistoryEntry[]) => notes.map((note) => ({ ...note, at: note.at + byMs }));
   return { recommendations: shift(recommendations), changes: shift(changes) };
 }
 
@@ -38,7 +38,7 @@ const messages = {
   TooFewReplicas: "the desired replica count is less than the minimum replica count",
 } as const;
 
-/** @param sizes `current` lies within the spec's bounds */
+/** @param sizes `current` must be within the spec's bounds */
 export function applyScalingBehavior(
   { behavior, minReplicas = 1, maxReplicas }: V2HorizontalPodAutoscalerSpec,
   sizes: { readonly current: number; readonly wanted: number },
@@ -53,8 +53,10 @@ export function applyScalingBehavior(
   const highest = recent(downSeconds).reduce((most, { replicas }) => Math.max(most, replicas), wanted);
   const stable = behavior === undefined ? highest : Math.min(Math.max(current, lowest), highest);
 
-  const ceiling = behavior === undefined ? Math.max(2 * current, 4) : reach(behavior.scaleUp, 1, current, history, now);
-  const floor = behavior === undefined ? 0 : reach(behavior.scaleDown, -1, current, history, now);
+  const ceiling = behavior === undefined
+    ? Math.max(2 * current, 4)
+    : policyLimit(behavior.scaleUp, 1, current, history, now);
+  const floor = behavior === undefined ? 0 : policyLimit(behavior.scaleDown, -1, current, history, now);
   const replicas = Math.max(Math.min(stable, ceiling, maxReplicas), floor, minReplicas);
 
   const able = stable === wanted ? "ReadyForNewScale" : stable < wanted ? "ScaleUpStabilized" : "ScaleDownStabilized";
@@ -83,8 +85,8 @@ export function withChange(history: ScalingHistory, replicas: number, now: numbe
   return { ...history, changes: [...within(history.changes, periodSecondsMax, now), { at: now, replicas }] };
 }
 
-/** The farthest size that the policies allow in one direction. Each counts from the size at the start of its period. */
-function reach(
+/** Returns the size limit that the policies allow in one direction, each relative to its period's starting size. */
+function policyLimit(
   rules: V2HPAScalingRules | undefined,
   direction: 1 | -1,
   current: number,
@@ -100,6 +102,6 @@ function reach(
   return current + direction * Math.max(0, steps.at(rules?.selectPolicy === "Min" ? 0 : -1) ?? Infinity);
 }
 
-function within(notes: readonly Note[], seconds: number, now: number): Note[] {
+function within(notes: readonly HistoryEntry[], seconds: number, now: number): HistoryEntry[] {
   return notes.filter(({ at }) => at > now - seconds * 1000);
 }

@@ -1,4 +1,4 @@
-/** The five types of metric: how each is estimated, shown in a status, and spoken of in upstream's words. */
+/** Computes proposals, statuses and upstream-compatible messages for the five metric types. */
 import type { V2MetricIdentifier, V2MetricSpec, V2MetricStatus, V2MetricValueStatus } from "../../api/gen/types.ts";
 import { formatSelector, selectorFromObject, validateLabelSelector } from "../../api/labels.ts";
 import { must } from "../../base/assert.ts";
@@ -16,21 +16,21 @@ export type Reading = readonly Sample[] | Problem;
 
 export interface Proposal {
   readonly replicas: number;
-  /** The metric, as events name it. */
+  /** The metric's description in events. */
   readonly title: string;
   readonly status: V2MetricStatus;
 }
 
 export interface Failure extends Problem {
   readonly reason: string;
-  /** The problem, as the event about all metrics says it. */
+  /** The error text for the summary event that covers all metrics. */
   readonly summary: string;
 }
 
 interface Source {
   readonly title: string;
   readonly subject: string;
-  /** The prefixes of messages: one for any problem, and a further one for a problem of the metrics API. */
+  /** Error prefixes: `failed` for any error, followed by `unread` for errors from the metrics API. */
   readonly failed: string;
   readonly unread: string;
   estimate(samples: readonly Sample[]): Estimate;

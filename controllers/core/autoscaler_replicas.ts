@@ -1,19 +1,22 @@
-/** How many replicas one metric asks for. @see kubernetes pkg/controller/podautoscaler/replica_calculator.go */
+/** Computes the replica count for one metric. @see kubernetes pkg/controller/podautoscaler/replica_calculator.go */
 import type { Pod, V2MetricTarget, V2MetricValueStatus } from "../../api/gen/types.ts";
 import { isPodReady, isSidecar, podCondition, podRequests } from "../../api/pods.ts";
 import { formatQuantity, milliValue, parseMilli, type QuantityFormat, quantityFromMilli } from "../../api/quantity.ts";
 import { parseTime } from "../../api/time.ts";
 
-/** While a pod starts, its CPU says little of its load (--horizontal-pod-autoscaler-cpu-initialization-period). */
+/** CPU usage is unreliable this soon after a pod starts (--horizontal-pod-autoscaler-cpu-initialization-period). */
 const startingMs = 300_000;
-/** Unready since so soon after its start, a pod has never been ready (--horizontal-pod-autoscaler-initial-readiness-delay). */
+/**
+ * A pod that turned unready this soon after starting has never been ready
+ * (--horizontal-pod-autoscaler-initial-readiness-delay).
+ */
 const firstReadinessMs = 30_000;
 
 export interface Sample {
   /** The name of the pod or object that the sample describes. */
   readonly name: string;
   readonly milli: number;
-  /** When the time that it was measured over began, ms since the epoch. */
+  /** The start of the measurement window, in ms since the epoch. */
   readonly since: number;
 }
 
@@ -22,7 +25,7 @@ export interface Workload {
   readonly replicas: number;
   readonly presentReplicas: number;
   readonly pods: readonly Readonly<Pod>[];
-  /** How far usage may lie above and below its target, as a share of it, before anything changes. */
+  /** The fraction by which usage may deviate from the target in each direction without scaling. */
   readonly tolerance: { readonly up: number; readonly down: number };
 }
 
@@ -34,7 +37,10 @@ export type Estimate = { readonly replicas: number; readonly current: V2MetricVa
 
 const noPods = "no pods returned by selector while calculating replica count";
 
-/** From a sample a pod. @param of `resource` is "" for a custom metric, `container` for all of a pod */
+/**
+ * Estimates replicas from one sample per pod.
+ * @param of `resource` is "" for a custom metric, and `container` is "" for the whole pod
+ */
 export function estimateByPods(
   workload: Workload,
   samples: readonly Sample[],
@@ -46,12 +52,12 @@ export function estimateByPods(
   const percent = of.target.averageValue === undefined ? of.target.averageUtilization : undefined;
   const target = percent ?? parseMilli(of.target.averageValue ?? "0");
   const byName = new Map(samples.map((sample) => [sample.name, sample]));
-  const shares: (Share & { readonly standing: Standing })[] = [];
+  const shares: (Share & { readonly standing: SampleState })[] = [];
   for (const pod of pods) {
     const weight = percent === undefined ? 1 : requestOf(pod, of.resource, of.container);
     if (typeof weight !== "number") return weight;
     const sample = byName.get(pod.metadata?.name ?? "");
-    shares.push({ weight, milli: sample?.milli ?? 0, standing: standingOf(pod, sample, of.resource, now) });
+    shares.push({ weight, milli: sample?.milli ?? 0, standing: sampleStateOf(pod, sample, of.resource, now) });
   }
   const { measured = [], missing = [], unready = [] } = Object.groupBy(shares, ({ standing }) => standing);
   if (measured.length === 0) return { problem: "did not receive metrics for targeted pods (pods might be unready)" };
@@ -66,7 +72,7 @@ export function estimateByPods(
     ),
     ...(percent === undefined ? {} : { averageUtilization: Math.min(usage, 2 ** 31 - 1) }),
   };
-  // Pods of which nothing is known count against the change: idle when it is upwards, busy when it is downwards.
+  // Damp the change: pods without metrics count as idle when scaling up and as busy when scaling down.
   const busy = (weight: number) => percent === undefined ? target : Math.trunc(weight * Math.max(100, percent) / 100);
   const assumed = usage > target
     ? [...missing, ...unready].map(({ weight }) => ({ weight, milli: 0 }))
@@ -74,12 +80,12 @@ export function estimateByPods(
   const ratio = usageOf([...measured, ...assumed]) / target;
   const wanted = Math.ceil(ratio * (measured.length + assumed.length));
   const direction = Math.sign(usage - target);
-  const turned = assumed.length > 0 &&
+  const reversesDirection = assumed.length > 0 &&
     (Math.sign(ratio - 1) !== direction || Math.sign(wanted - replicas) !== direction);
-  return { replicas: turned || isTolerated(workload, ratio) ? replicas : wanted, current };
+  return { replicas: reversesDirection || isTolerated(workload, ratio) ? replicas : wanted, current };
 }
 
-/** From what is measured of the workload as a whole, such as the length of its queue. */
+/** Estimates replicas from a metric of the whole workload, such as its queue length. */
 export function estimateByTotal(workload: Workload, samples: readonly Sample[], target: V2MetricTarget): Estimate {
   const { replicas, presentReplicas, pods } = workload;
   const total = sum(samples, "milli");
@@ -98,15 +104,15 @@ export function estimateByTotal(workload: Workload, samples: readonly Sample[], 
   return { replicas: Math.ceil(ratio * ready.length), current };
 }
 
-/** A pod's part in an average. It weighs its request where the target is a utilization, otherwise 1. */
+/** A pod's contribution to an average. The weight is its request for utilization targets, and otherwise 1. */
 interface Share {
   readonly milli: number;
   readonly weight: number;
 }
 
-type Standing = "measured" | "missing" | "unready" | "ignored";
+type SampleState = "measured" | "missing" | "unready" | "ignored";
 
-function standingOf(pod: Readonly<Pod>, sample: Sample | undefined, resource: string, now: number): Standing {
+function sampleStateOf(pod: Readonly<Pod>, sample: Sample | undefined, resource: string, now: number): SampleState {
   if (pod.metadata?.deletionTimestamp !== undefined || pod.status?.phase === "Failed") return "ignored";
   if (pod.status?.phase === "Pending") return "unready";
   if (sample === undefined) return "missing";

@@ -1,4 +1,4 @@
-/** Bootstrap tokens: Secrets that let new nodes in for a while. @see kubernetes pkg/controller/bootstrap */
+/** Bootstrap tokens are expiring Secrets with which new nodes join. @see kubernetes pkg/controller/bootstrap */
 import { decodeBase64 } from "../../base/base64.ts";
 import type { ConfigMap, Secret } from "../../api/gen/types.ts";
 import { configMaps, secrets } from "../../api/resources.ts";
@@ -20,18 +20,18 @@ function data(secret: Readonly<Secret>, key: string): string {
   return fromUtf8(decodeBase64(secret.data?.[key] ?? "") ?? new Uint8Array(0));
 }
 
-/** Deletes a token whose time is over. A time that cannot be read is over, as upstream. @param now ms since the epoch */
+/** Deletes an expired token. An unparsable expiration counts as expired, as upstream. @param now ms since the epoch */
 export function reconcileToken(secret: Readonly<Secret>, now: number, rebase: Rebase = unstepped): Decision {
   const expiration = data(secret, "expiration");
   if (!isTokenSecret(secret) || expiration === "") return decide([]);
-  // A clock that was set forward may be set back again, so the token stays until its time has really passed.
+  // Ignore forward clock steps, which may be reverted, so that the token lasts for its real lifetime.
   const createdAt = parseTime(secret.metadata?.creationTimestamp ?? "") ?? now;
   const left = (parseTime(expiration) ?? 0) + Math.max(0, rebase(createdAt) - createdAt) - now;
   if (left <= 0) return decide([{ kind: "delete", info: secrets, objects: [secret] }]);
   return decide([], Math.min(left, limits.requestLookMs));
 }
 
-/** Returns the secrets that sign cluster-info, by token ID: those of tokens that may sign and have not expired. */
+/** Returns the secrets of the unexpired tokens that may sign cluster-info, by token ID. */
 export function signingTokens(all: readonly Readonly<Secret>[], now: number): Map<string, string> {
   const tokens = new Map<string, string>();
   for (const secret of all) {

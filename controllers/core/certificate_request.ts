@@ -1,6 +1,6 @@
 /**
- * CertificateSigningRequests: which may be approved unasked, what each of Kubernetes's signers signs, and when a request
- * has lain long enough. @see kubernetes pkg/controller/certificates
+ * The rules for auto-approving, signing and garbage-collecting CertificateSigningRequests.
+ * @see kubernetes pkg/controller/certificates
  */
 import type { CertificateSigningRequest } from "../../api/gen/types.ts";
 import { parseTime, type Rebase, unstepped } from "../../api/time.ts";
@@ -31,7 +31,7 @@ export function phaseOf({ status }: Readonly<CertificateSigningRequest>): Phase 
   return has("Approved") ? "approved" : "pending";
 }
 
-/** A right that, where the requester has it, has the request approved without anybody. */
+/** A permission that gets a request approved automatically if the requester has it. */
 export interface AutoApproval {
   /** The subresource of certificatesigningrequests on which the requester needs the verb `create`. */
   readonly subresource: "selfnodeclient" | "nodeclient";
@@ -52,7 +52,7 @@ export function autoApprovals({ spec }: Readonly<CertificateSigningRequest>, sub
   return spec.username === subject.commonName ? [self, other] : [other];
 }
 
-/** Why the request's signer will not sign it; null: it will; undefined: it is nobody's here. */
+/** Returns why the signer rejects the request, null if it accepts it, or undefined for an unknown signer. */
 export function signerProblem(
   { spec }: Readonly<CertificateSigningRequest>,
   subject: Subject,
@@ -105,7 +105,7 @@ function isNodeName({ commonName }: Subject): boolean {
   return commonName.startsWith("system:node:");
 }
 
-/** Key encipherment is for RSA keys alone, so it may be missing. */
+/** Validates key usages. Key encipherment is optional because it applies only to RSA keys. */
 function usagesProblem(usages: readonly string[], purpose: string): string | null {
   const wanted = [purpose, "digital signature", "key encipherment"].sort();
   const given = new Set(usages);
@@ -115,7 +115,7 @@ function usagesProblem(usages: readonly string[], purpose: string): string | nul
 }
 
 /**
- * A short-lived certificate gets its whole time; a long-lived one loses the minutes that it is dated back.
+ * Returns the backdated validity period. Only a long-lived certificate has its end moved back as well.
  * @param now ms since the epoch
  */
 export function validity(now: number, expirationSeconds: number | undefined): { notBefore: number; notAfter: number } {
@@ -129,8 +129,8 @@ export function validity(now: number, expirationSeconds: number | undefined): { 
 }
 
 /**
- * Whether the request has lain long enough, and when to look again if not.
- * @param notAfter when its certificate ends, ms since the epoch; null: there is none
+ * Returns whether the request can be garbage-collected, or else when to check again.
+ * @param notAfter the certificate's expiry in ms since the epoch, or null if none was issued
  */
 export function lifetime(
   request: Readonly<CertificateSigningRequest>,

@@ -4,7 +4,7 @@ import { matchesSelector, type Selector, SelectorError, selectorFromObject } fro
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import type { Action } from "./action.ts";
 
-/** The owner reference of a controller to what it makes. */
+/** Builds the controller owner reference that points to `owner`. */
 export function controllerReference(info: ResourceInfo, owner: Readonly<KubeObject>): OwnerReference {
   return {
     apiVersion: apiVersionOf(info),
@@ -17,8 +17,8 @@ export function controllerReference(info: ResourceInfo, owner: Readonly<KubeObje
 }
 
 /**
- * A workload's selector; undefined for an absent or empty one.
- * @throws SelectorError for one that does not select its own template: pods would be created and released without end
+ * Returns a workload's selector, or undefined if it is absent or empty.
+ * @throws SelectorError if it does not match the template, because pods would be created and released forever
  */
 export function workloadSelector(
   spec: { readonly selector?: LabelSelector; readonly template?: PodTemplateSpec } | undefined,
@@ -30,10 +30,10 @@ export function workloadSelector(
 }
 
 /**
- * Returns the `children` that belong to `owner`, with the patches that make it so. An orphan that matches the selector
- * is adopted, and a child that no longer matches is released. A child of another controller is left alone. A patch's
- * precondition is the child's resourceVersion, so that two controllers cannot adopt one child.
- * @param isEligible what a child must be beside what the selector asks
+ * Returns the `children` that belong to `owner`, and the patches that adopt matching orphans and release children that
+ * no longer match. Children of other controllers are ignored. Each patch is conditional on the child's resourceVersion,
+ * so that two controllers cannot adopt one child.
+ * @param isEligible a condition that a child must meet in addition to the selector
  */
 export function claim<T extends KubeObject>(
   owner: {

@@ -6,9 +6,8 @@ import { clusterRoles } from "../../api/resources.ts";
 import { decide, type Decision } from "./action.ts";
 
 /**
- * A ClusterRole with an aggregationRule has the rules of all those that its selectors match, each rule once, in the
- * order of the selectors and then of the roles' names; so what is added to `view` for a new kind is in `edit` and
- * `admin` too.
+ * Sets an aggregated ClusterRole's rules to the deduplicated rules of the roles that it selects, ordered by selector
+ * and then by role name. Aggregation is transitive, so rules added to `view` reach `edit` and `admin`.
  * @param all every ClusterRole
  * @see kubernetes pkg/controller/clusterroleaggregation
  */
@@ -17,7 +16,7 @@ export function reconcileAggregation(role: Readonly<ClusterRole>, all: readonly 
   const sorted = all.toSorted((a, b) => compareStrings(a.metadata?.name ?? "", b.metadata?.name ?? ""));
   const visited = new Set([role.metadata?.name]);
   const rules: NonNullable<ClusterRole["rules"]> = [];
-  // An aggregated source stands for its own sources. By its stored rules, two roles that select each other would swap for ever.
+  // Recurse into aggregated sources. Using their stored rules would make mutually selecting roles update forever.
   function gather({ aggregationRule }: Readonly<ClusterRole>): void {
     const sources = (aggregationRule?.clusterRoleSelectors ?? [])
       .flatMap((selector) => sorted.filter(({ metadata }) => matchesLabelSelector(selector, metadata?.labels)));

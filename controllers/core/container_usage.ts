@@ -1,7 +1,4 @@
-/**
- * This module records the usage of the containers of one name, over all pods of a workload. The constants are the
- * defaults of upstream's recommender.
- */
+/** Tracks the usage of same-named containers across a workload's pods, with the upstream VPA recommender's defaults. */
 import { formatTime, parseTime } from "../../api/time.ts";
 import type { UsageCheckpoint } from "../../api/vertical_autoscalers.ts";
 import { dayMs, UsageHistogram } from "./usage_histogram.ts";
@@ -10,31 +7,31 @@ const mebibyte = 2 ** 20;
 const checkpointVersion = "v3";
 const margin = 0.15;
 const cpuWeight = 0.1;
-/** A day of history counts fully with a sample a minute. */
+/** A day of history has full confidence only if it has one sample per minute. */
 const samplesPerDay = 1_440;
 /** The upper bound while there is no history. */
 const unbounded = 1e14;
 
 /** CPU in millicores, memory in bytes. */
 export type Resource = "cpu" | "memory";
-/** Shared among a pod's containers. */
+/** The minimum recommendation per pod, divided among its containers. */
 const podMinimum: Readonly<Record<Resource, number>> = { cpu: 25, memory: 250 * mebibyte };
 
 export interface UsageSample extends Readonly<Record<Resource, number>> {
   readonly pod: string;
   readonly container: string;
-  /** Only tells it from the one before: the metrics server's clock is not ours. */
+  /** Used only to detect a repeated sample, because the metrics server's clock may differ from ours. */
   readonly timestamp: string;
 }
 
 export type Estimate = Readonly<Record<"lowerBound" | "target" | "upperBound", number>>;
 
-/** Memory counts once a day for each pod, with its peak. */
+/** One pod's current day. Only its peak memory usage is added to the histogram. */
 interface PodDay {
   readonly endsAt: number;
   timestamp: string;
   used: number;
-  /** The peak that has been counted: the memory used, or the need that an OOM kill has shown. */
+  /** The peak currently in the histogram: the observed usage, or the estimate after an OOM kill. */
   counted: number | undefined;
 }
 
@@ -56,7 +53,7 @@ export class ContainerUsage {
     this.#samples = saved.totalSamplesCount ?? 0;
   }
 
-  /** When it was last measured. */
+  /** The time of the last sample. */
   get lastAt(): number {
     return this.#lastAt;
   }
@@ -73,19 +70,19 @@ export class ContainerUsage {
     this.#samples++;
   }
 
-  /** It ran out of memory, so it needs more than it was seen to use. Telling of one kill twice changes nothing. */
+  /** Records an OOM kill by raising the memory peak above the observed usage. Repeated calls have no effect. */
   killed(pod: string, requestedBytes: number, now: number): void {
     const day = this.#dayOf(pod, now);
     const had = Math.max(requestedBytes, day.used);
     this.#raise(day, Math.max(1.2 * had, had + 100 * mebibyte));
   }
 
-  /** Forgets all other pods, but keeps their samples. */
+  /** Drops the per-pod state of all other pods. Their samples stay in the histograms. */
   forgetPodsBut(pods: ReadonlySet<string>): void {
     for (const pod of this.#days.keys()) if (!pods.has(pod)) this.#days.delete(pod);
   }
 
-  /** The shorter the history, the wider the bounds. @param containers of a pod */
+  /** Returns a recommendation, with wider bounds for a shorter history. @param containers the pod's container count */
   estimate(resource: Resource, containers: number): Estimate {
     const days = Math.max(0, Math.min((this.#lastAt - this.#firstAt) / dayMs, this.#samples / samplesPerDay));
     const at = (share: number, factor: number) => {

@@ -1,6 +1,6 @@
 /**
- * The history that DaemonSets and StatefulSets keep: one ControllerRevision for each template they had, which holds a
- * patch that brings it back. `kubectl rollout history` and `undo` read these objects and nothing else.
+ * Manages the history of DaemonSets and StatefulSets: one ControllerRevision per template, holding a patch that
+ * restores it. `kubectl rollout history` and `undo` read only these objects.
  */
 import { compareStrings } from "../../api/go_text.ts";
 import { dig, isRecord, record } from "../../api/json_value.ts";
@@ -13,52 +13,52 @@ import { controllerRevisions, type ResourceInfo } from "../../api/resources.ts";
 import { type Action, byCreation } from "./action.ts";
 import { claim, controllerReference } from "./claim.ts";
 
-/** An owner's name is cut to this many characters in its revisions' names (upstream's bound). */
+/** The owner's name is truncated to this length in revision names, as upstream does. */
 const ownerNameMax = 223;
 
-/** The owner of a history of revisions, with the content of its present revision. */
+/** The owner of a revision history, with the content of its current revision. */
 export interface RevisionedOwner {
   readonly info: ResourceInfo;
   readonly object: Readonly<KubeObject>;
-  /** The content of the present revision: see {@linkcode templatePatch}. */
+  /** The content of the current revision, from {@linkcode templatePatch}. */
   readonly data: unknown;
-  /** Labels of the present revision; {@linkcode hashLabel} is added. */
+  /** The labels of the current revision, to which {@linkcode hashLabel} is added. */
   readonly labels: Readonly<Record<string, string>> | undefined;
-  /** Label of a revision that holds its hash: `controller-revision-hash` for DaemonSets, else `controller.kubernetes.io/hash`. */
+  /** The hash label: `controller-revision-hash` for DaemonSets, otherwise `controller.kubernetes.io/hash`. */
   readonly hashLabel: string;
-  /** `status.collisionCount`. */
+  /** The owner's `status.collisionCount`. */
   readonly collisionCount: number | undefined;
 }
 
 export interface History {
-  /** The revision of the present template, as it will be when `actions` are done. It may not exist yet. */
+  /** The revision of the current template as it will be after `actions`. It may not exist yet. */
   readonly current: Readonly<ControllerRevision>;
-  /** The others, oldest first, without `duplicates`. */
+  /** The older revisions, oldest first, excluding `duplicates`. */
   readonly olds: readonly Readonly<ControllerRevision>[];
-  /** Others that hold the same as the current one. Upstream's DaemonSets move their pods and delete them. */
+  /** Other revisions with the same content as `current`. DaemonSets relabel their pods and delete them, as upstream. */
   readonly duplicates: readonly Readonly<ControllerRevision>[];
   /** The value for `status.collisionCount`. */
   readonly collisionCount: number | undefined;
-  /** Creates the current revision, or gives it the newest number: a template that comes back is the newest again. */
+  /** Creates the current revision or, after a rollback, gives it the highest revision number. */
   readonly actions: readonly Action[];
 }
 
 /**
- * A strategic merge patch that makes the owner's pod template the present one, whatever it is by then. Fields stand in the
- * order in which Go writes a map: clients find the present revision by comparing bytes.
+ * Returns a strategic merge patch that restores this pod template. Keys are sorted as Go marshals maps, because clients
+ * find the current revision by comparing bytes.
  */
 export function templatePatch(template: Readonly<PodTemplateSpec>): Record<string, unknown> {
-  return { spec: { template: inOrder({ ...template, $patch: "replace" }) } };
+  return { spec: { template: withSortedKeys({ ...template, $patch: "replace" }) } };
 }
 
-function inOrder(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(inOrder);
+function withSortedKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withSortedKeys);
   if (!isRecord(value)) return value;
   const names = Object.keys(value).filter((name) => value[name] !== undefined).sort(compareStrings);
-  return Object.fromEntries(names.map((name) => [name, inOrder(value[name])]));
+  return Object.fromEntries(names.map((name) => [name, withSortedKeys(value[name])]));
 }
 
-/** The revision's hash; one that was made by hand, without the label, is known by its name. */
+/** Returns the revision's hash label, or its name if it was created by hand without the label. */
 export function revisionHash(revision: Readonly<ControllerRevision>, hashLabel: string): string {
   return revision.metadata?.labels?.[hashLabel] ?? revision.metadata?.name ?? "";
 }
@@ -69,9 +69,9 @@ export function byRevision(a: Readonly<ControllerRevision>, b: Readonly<Controll
 }
 
 /**
- * Returns the owner's `revisions`, oldest first, and the patches that adopt and release. Call it before any other step,
- * because an adoption changes the next one's input.
- * @param revisions of the namespace: what the owner controls and what nothing controls
+ * Returns the owner's revisions, oldest first, and the patches that adopt or release them. Call it first, because
+ * adoption changes the input of later steps.
+ * @param revisions the namespace's revisions that the owner controls or that have no controller
  */
 export function claimRevisions(
   owner: { readonly info: ResourceInfo; readonly object: Readonly<KubeObject> },
@@ -83,9 +83,9 @@ export function claimRevisions(
 }
 
 /**
- * Finds or makes the revision of the owner's present template.
+ * Finds or creates the revision of the owner's current template.
  * @param owned the owner's revisions
- * @param namesake what has this name in the owner's namespace, whoever owns it
+ * @param namesake looks up a revision in the owner's namespace, regardless of its owner
  */
 export function historyOf(
   owner: RevisionedOwner,
@@ -97,7 +97,7 @@ export function historyOf(
   const olds = ordered.filter((each) => !equal.includes(each));
   const number = 1 + Math.max(0, ...olds.map((each) => each.revision));
   const present = equal.at(-1);
-  if (present === undefined) return { ...created(owner, number, namesake), olds, duplicates: [] };
+  if (present === undefined) return { ...planNewRevision(owner, number, namesake), olds, duplicates: [] };
   const labels = present.metadata?.labels ?? {};
   const relabel = labels[owner.hashLabel] === undefined
     ? { metadata: { labels: { [owner.hashLabel]: revisionHash(present, owner.hashLabel) } } }
@@ -123,8 +123,8 @@ function withLabels(metadata: ObjectMeta | undefined, labels: Record<string, str
   return labels === undefined ? { ...metadata } : { ...metadata, labels: { ...metadata?.labels, ...labels } };
 }
 
-/** A name that another revision has is passed over by counting the collision into the hash. */
-function created(
+/** Builds a new revision. If its name is taken, the collision count is incremented and the hash recomputed. */
+function planNewRevision(
   owner: RevisionedOwner,
   revision: number,
   namesake: (name: string) => Readonly<ControllerRevision> | undefined,
@@ -162,10 +162,10 @@ function newRevision(
 }
 
 /**
- * Deletes the oldest of `olds` beyond `limit`, but none that is in use. All of `olds` count towards the limit: a
- * controller that does not count those in use leaves them out.
- * @param olds oldest first
- * @param inUse whether a pod still has this revision
+ * Deletes the oldest revisions above `limit`, skipping those in use. All of `olds` count towards the limit, so a caller
+ * that exempts revisions in use must omit them.
+ * @param olds the old revisions, oldest first
+ * @param inUse returns whether a pod still has this revision
  */
 export function truncateHistory(
   olds: readonly Readonly<ControllerRevision>[],

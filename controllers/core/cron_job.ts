@@ -13,21 +13,22 @@ const scheduledKey = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
 export interface CronJobView {
   readonly cronJob: Readonly<CronJob>;
-  /** The Jobs that it controls. */
+  /** The Jobs that the CronJob controls. */
   readonly jobs: readonly Readonly<Job>[];
-  /** Whether a Job of this name exists in the namespace, whoever controls it. */
+  /** Returns whether a Job with this name exists in the namespace, regardless of its owner. */
   isTaken(name: string): boolean;
 }
 
 /**
- * Starts the Job of the latest minute that is due. A Job is named after its minute, so that it can be made only once, and
- * says itself for when it was: a crash before the status tells of it loses nothing. @param now ms since the epoch
+ * Starts the Job for the latest due time. The Job is named after that minute and annotated with it, so a crash before
+ * the status update can neither duplicate nor lose a run.
+ * @param now ms since the epoch
  */
 export function reconcileCronJob(view: CronJobView, now: number): Decision {
   const { cronJob, jobs } = view;
   const actions: Action[] = [];
   const surplus = surplusHistory(cronJob, jobs, now);
-  const known = follow(cronJob, jobs, surplus, actions, now);
+  const known = statusFromJobs(cronJob, jobs, surplus, actions, now);
   const start = cronJob.metadata?.deletionTimestamp === undefined
     ? startDue({ ...cronJob, status: known }, view, now)
     : { actions: [] };
@@ -35,14 +36,16 @@ export function reconcileCronJob(view: CronJobView, now: number): Decision {
   const { active = [], ...rest } = known;
   const left = start.replaced === undefined ? active : active.filter(({ uid }) => !start.replaced?.has(uid ?? ""));
   const status: CronJobStatus = left.length === 0 ? rest : { ...rest, active: left };
-  // Before the new Job: when that cannot be made, what is known is written down all the same.
+  // Write the status before creating the Job, so that it is updated even if the creation fails.
   if (!equalJson(status, cronJob.status ?? {})) {
     actions.push({ kind: "updateStatus", info: cronJobs, object: { ...cronJob, status } as CronJob });
   }
   return decide([...actions, ...start.actions], start.waitMs);
 }
 
-/** Milliseconds until a changed CronJob is looked at: a new schedule begins with its next time, not with a missed one. */
+/**
+ * Returns the delay in ms before syncing an updated CronJob. A new schedule starts at its next time, not a missed one.
+ */
 export function waitAfterChange(old: Readonly<CronJob>, cronJob: Readonly<CronJob>, now: number): number {
   const { schedule, timeZone } = cronJob.spec;
   if (old.spec.schedule === schedule && old.spec.timeZone === timeZone) return 0;
@@ -50,8 +53,8 @@ export function waitAfterChange(old: Readonly<CronJob>, cronJob: Readonly<CronJo
   return parsed?.ok ? Math.min(untilNextRun(cronJob, parsed.schedule, now) ?? 0, requestLookMs) : 0;
 }
 
-/** The status that the Jobs there are make; events about what changed go to `actions`, but none about the `surplus`. */
-function follow(
+/** Computes the status from the existing Jobs. Appends events to `actions`, except for the `surplus` Jobs. */
+function statusFromJobs(
   cronJob: Readonly<CronJob>,
   jobs: readonly Readonly<Job>[],
   surplus: readonly Readonly<Job>[],
@@ -60,7 +63,8 @@ function follow(
 ): CronJobStatus {
   const { active: before = [], ...rest } = cronJob.status ?? {};
   const announce = eventsFor(cronJobs, cronJob);
-  const tell = (...event: Parameters<typeof announce>) => actions.push({ kind: "announce", event: announce(...event) });
+  const recordEvent = (...event: Parameters<typeof announce>) =>
+    actions.push({ kind: "announce", event: announce(...event) });
   const status: CronJobStatus = rest;
   const isAhead = (time = "") => isFromTheFuture(parseTime(time) ?? 0, now);
   // After the clock was set back, the schedule resumes from the present.
@@ -71,10 +75,10 @@ function follow(
   for (const reference of before) {
     const job = byUid.get(reference.uid ?? "");
     const end = job === undefined ? undefined : endOf(job);
-    if (job === undefined) tell("Normal", "MissingJob", `Active job went missing: ${reference.name}`);
+    if (job === undefined) recordEvent("Normal", "MissingJob", `Active job went missing: ${reference.name}`);
     else if (end === undefined) active.push(reference);
     else if (!surplus.includes(job)) {
-      tell("Normal", "SawCompletedJob", `Saw completed job: ${reference.name}, condition: ${end}`);
+      recordEvent("Normal", "SawCompletedJob", `Saw completed job: ${reference.name}, condition: ${end}`);
     }
   }
   for (const job of jobs) {
@@ -86,7 +90,7 @@ function follow(
     const isListed = before.some((reference) => reference.uid === uid);
     if (endOf(job) === undefined && !isListed) {
       if (isNew) active.push(referenceOf(job));
-      else tell("Warning", "UnexpectedJob", `Saw a job that the controller did not create or forgot: ${name}`);
+      else recordEvent("Warning", "UnexpectedJob", `Saw a job that the controller did not create or forgot: ${name}`);
     }
     const done = jobCondition(job, "Complete") === undefined ? undefined : job.status?.completionTime;
     const isLater = (parseTime(done ?? "") ?? -Infinity) > (parseTime(status.lastSuccessfulTime ?? "") ?? -Infinity);
@@ -96,7 +100,7 @@ function follow(
 }
 
 interface Start {
-  /** To be told whatever happens. */
+  /** Events to record before any write that could fail. */
   readonly before?: readonly Action[];
   readonly actions: readonly Action[];
   /** Uids of Jobs that the new one replaces. */
@@ -107,16 +111,19 @@ interface Start {
 function startDue(cronJob: Readonly<CronJob>, { jobs, isTaken }: CronJobView, now: number): Start {
   const { schedule: text, timeZone, suspend, startingDeadlineSeconds, concurrencyPolicy } = cronJob.spec;
   const announce = eventsFor(cronJobs, cronJob);
-  const say = (...event: Parameters<typeof announce>): Action => ({ kind: "announce", event: announce(...event) });
+  const eventAction = (...event: Parameters<typeof announce>): Action => ({
+    kind: "announce",
+    event: announce(...event),
+  });
   if (timeZone !== undefined && !isTimeZone(timeZone)) {
     const message = `invalid timeZone: "${timeZone}": unknown time zone ${timeZone}`;
-    return { actions: [], before: [say("Warning", "UnknownTimeZone", message)] };
+    return { actions: [], before: [eventAction("Warning", "UnknownTimeZone", message)] };
   }
   if (suspend === true) return { actions: [] };
   const parsed = parseSchedule(text, timeZone);
   if (!parsed.ok) {
     const message = `unparseable schedule: "${text}" : ${parsed.message}`;
-    return { actions: [], before: [say("Warning", "UnparseableSchedule", message)] };
+    return { actions: [], before: [eventAction("Warning", "UnparseableSchedule", message)] };
   }
   const wait = untilNextRun(cronJob, parsed.schedule, now);
   const later = wait === undefined ? {} : { waitMs: wait };
@@ -125,11 +132,11 @@ function startDue(cronJob: Readonly<CronJob>, { jobs, isTaken }: CronJobView, no
   const before: Action[] = [];
   if (isTooMany) {
     const message = "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew";
-    before.push(say("Warning", "TooManyMissedTimes", message));
+    before.push(eventAction("Warning", "TooManyMissedTimes", message));
   }
   if (startingDeadlineSeconds !== undefined && at + startingDeadlineSeconds * 1000 < now) {
     const missed = new Date(at).toUTCString().replace("GMT", "+0000");
-    before.push(say("Warning", "MissSchedule", `Missed scheduled time to start a job: ${missed}`));
+    before.push(eventAction("Warning", "MissSchedule", `Missed scheduled time to start a job: ${missed}`));
     return { before, actions: [], ...later };
   }
   const name = jobNameOf(cronJob, at);
@@ -139,7 +146,7 @@ function startDue(cronJob: Readonly<CronJob>, { jobs, isTaken }: CronJobView, no
   const active = cronJob.status?.active ?? [];
   if (concurrencyPolicy === "Forbid" && active.length > 0) {
     const message = "Not starting job because prior execution is running and concurrency policy is Forbid";
-    return { before: [...before, say("Normal", "JobAlreadyActive", message)], actions: [], ...later };
+    return { before: [...before, eventAction("Normal", "JobAlreadyActive", message)], actions: [], ...later };
   }
   const create: Action = {
     kind: "create",
@@ -181,7 +188,7 @@ function surplusHistory(cronJob: Readonly<CronJob>, jobs: readonly Readonly<Job>
   ].filter((job) => job.metadata?.deletionTimestamp === undefined);
 }
 
-/** All but the `keep` that started last; what never started is the last of all, and a start in the future the first. */
+/** Returns all Jobs but the `keep` newest. An unstarted Job sorts as newest, and a future start time as oldest. */
 function oldest(jobs: Readonly<Job>[], now: number, keep = Infinity): Readonly<Job>[] {
   function startOf(job: Readonly<Job>): number {
     const start = parseTime(job.status?.startTime ?? "");

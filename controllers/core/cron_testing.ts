@@ -6,7 +6,7 @@ import { reconcileCronJob } from "./cron_job.ts";
 
 export const midnight = Date.UTC(2026, 0, 1);
 
-/** A CronJob and its Jobs; time goes as the decisions ask. */
+/** Simulates a CronJob and its Jobs. Time advances by the reconciler's requeue delays. */
 export class CronWorld {
   cronJob: CronJob;
   jobs: Job[] = [];
@@ -23,7 +23,7 @@ export class CronWorld {
     };
   }
 
-  /** @param crashAfter actions carried out before the controller dies */
+  /** @param crashAfter the number of actions to apply before the controller crashes */
   sync(crashAfter = Infinity): number | undefined {
     const isTaken = (name: string) => this.jobs.some(({ metadata }) => metadata?.name === name);
     const { actions, requeueAfterMs } = reconcileCronJob({ cronJob: this.cronJob, jobs: this.jobs, isTaken }, this.now);

@@ -3,15 +3,15 @@ import type { CronJob } from "../../api/gen/types.ts";
 import type { Schedule } from "../../api/cron.ts";
 import { isFromTheFuture, parseTime } from "../../api/time.ts";
 
-/** More missed starts than that are worth a warning. */
+/** Missing more starts than this triggers a warning. */
 const missedMany = 100;
-/** A look a little late never comes too early for a clock that is a little behind. */
+/** Requeue slightly late, so that a lagging clock does not sync before the start is due. */
 const lookDelayMs = 100;
-/** A CronJob that was created before the clock was set back makes up for starts of this long ago. */
+/** After the clock was set back, a CronJob catches up on starts missed within this window. */
 const lookBackMs = 60_000;
 
 export interface Due {
-  /** The latest start that is due and has not been made; ms since the epoch. */
+  /** The latest due start time that has not run, in ms since the epoch. */
   readonly at?: number;
   readonly isTooMany: boolean;
 }
@@ -38,7 +38,7 @@ function earliestOf({ status, metadata }: Readonly<CronJob>, now: number): numbe
   return isFromTheFuture(earliest, now) ? now - lookBackMs : earliest;
 }
 
-/** Years of missed minutes are not gone through one by one: from a guess near the end on, only the last ones are. */
+/** Finds the latest start in the range. It estimates a point near `now`, to avoid iterating over years of starts. */
 function latestBetween(schedule: Schedule, earliest: number, now: number): Due {
   const first = schedule.next(earliest);
   if (first === undefined || first > now) return { isTooMany: false };

@@ -7,17 +7,17 @@ import { isUpdated } from "./daemon_pods.ts";
 import { allowsSurge, type Changes, type DaemonState } from "./daemon_rolling.ts";
 import { isFromTheFuture } from "../../api/time.ts";
 
-/** The back-off of a node on which a daemon has failed: how long the next failed pod stays, and from when. */
+/** The back-off state of a node whose daemon pod failed: how long to delay the next replacement. */
 export interface FailedPod {
   readonly delayMs: number;
-  /** ms since the epoch */
+  /** The start of the back-off, in ms since the epoch. */
   readonly since: number;
 }
 
-/** The first failed pod goes at once, later ones after 1 s, 2 s, 4 s, up to 15 min (upstream's). */
+/** The first failed pod is deleted at once, and later ones after 1 s, 2 s, 4 s, up to 15 min, as upstream. */
 const backoff = { initialMs: 1_000, maxMs: 15 * 60_000 };
 
-/** Returns the back-off after a failed pod is deleted. A node without failures for long begins anew. */
+/** Returns the next back-off after a failed pod is deleted. It resets after a long time without failures. */
 export function failedAgain(before: FailedPod | undefined, now: number): FailedPod {
   const previousMs = before === undefined || isForgotten(before, now) ? undefined : before.delayMs;
   return { delayMs: nextDelayMs(backoff, previousMs), since: now };
@@ -34,8 +34,8 @@ export interface Managed extends Changes {
 }
 
 /**
- * A pod for each node that should have one and has none, and no pod for others; finished pods go, so that their nodes
- * get new ones, and so does all but one of several on a node. A pod in deletion counts until it is gone.
+ * Creates pods on eligible nodes that have none, and deletes misplaced, finished and duplicate pods. A terminating pod
+ * blocks its replacement until it is gone.
  */
 export function manage(state: DaemonState, failed: ReadonlyMap<string, FailedPod>): Managed {
   const { verdicts, podsByNode } = state;
@@ -61,18 +61,18 @@ export function manage(state: DaemonState, failed: ReadonlyMap<string, FailedPod
     for (const pod of staying) {
       if (pod.status?.phase === "Succeeded") {
         found.remove.push(pod);
-        found.notes.push(finished(state, pod, name));
+        found.notes.push(finishedPodEvent(state, pod, name));
       } else if (pod.status?.phase === "Failed" && waitMs > 0) {
         requeueAfterMs = sooner(requeueAfterMs, waitMs);
       } else if (pod.status?.phase === "Failed") {
         if (!failedOn.includes(name)) failedOn.push(name);
         found.remove.push(pod);
-        found.notes.push(finished(state, pod, name));
+        found.notes.push(finishedPodEvent(state, pod, name));
       }
     }
     found.remove.push(...surplus(state, running));
   }
-  // The scheduler cannot bind these, and nobody else deletes them.
+  // Delete unscheduled pods whose node is gone. The scheduler cannot bind them, and nothing else removes them.
   for (const [name, pods] of podsByNode) {
     if (verdicts.has(name)) continue;
     found.remove.push(...pods.filter((pod) => !pod.spec?.nodeName && pod.metadata?.deletionTimestamp === undefined));
@@ -82,7 +82,7 @@ export function manage(state: DaemonState, failed: ReadonlyMap<string, FailedPod
   return { ...found, failedOn, requeueAfterMs };
 }
 
-/** @param running pods of one node, the one that counts first */
+/** Returns the redundant pods of one node. @param running the node's pods, the preferred one first */
 function surplus(state: DaemonState, running: readonly Readonly<Pod>[]): Readonly<Pod>[] {
   const { daemonSet, now } = state;
   if (running.length <= 1 || !allowsSurge(daemonSet)) return running.slice(1);
@@ -94,7 +94,7 @@ function surplus(state: DaemonState, running: readonly Readonly<Pod>[]): Readonl
   return isReplaced ? [...others, old] : others;
 }
 
-function finished({ daemonSet }: DaemonState, { metadata, status }: Readonly<Pod>, node: string): Action {
+function finishedPodEvent({ daemonSet }: DaemonState, { metadata, status }: Readonly<Pod>, node: string): Action {
   const pod = `${metadata?.namespace ?? ""}/${metadata?.name ?? ""}`;
   const announce = eventsFor(daemonSets, daemonSet);
   const event = status?.phase === "Failed"

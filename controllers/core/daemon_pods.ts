@@ -1,4 +1,4 @@
-/** A DaemonSet's pods: where they belong, and what they are made of. */
+/** Decides which nodes get a DaemonSet's pod, and builds that pod. */
 import type { Affinity, DaemonSet, Node, Pod, PodTemplateSpec, Toleration } from "../../api/gen/types.ts";
 import { compileAffinity, type CompiledAffinity, matchesRequired } from "../../api/node_selector.ts";
 import { findUntoleratedTaint } from "../../api/pods.ts";
@@ -9,7 +9,7 @@ export const revisionLabel = "controller-revision-hash";
 const generationLabel = "pod-template-generation";
 const generationAnnotation = "deprecated.daemonset.template.generation";
 
-/** `run`: a node is to have a pod. `stay`: it gets none, but keeps the one it has. `leave`: it must not have one. */
+/** `run`: the node should have a pod. `stay`: it may keep an existing pod. `leave`: it must not have one. */
 export type NodeEligibility = "run" | "stay" | "leave";
 
 /** The template's constraints on nodes, compiled once for all of them. */
@@ -36,7 +36,7 @@ export function verdictOn(node: Readonly<Node>, { nodeName, affinity, toleration
   return findUntoleratedTaint(taints, tolerations, ["NoExecute"]) === undefined ? "stay" : "leave";
 }
 
-/** Daemons stay where other pods would be evicted, and go where others are not sent. */
+/** Adds tolerations for node conditions, so that daemons run where other pods are evicted or not scheduled. */
 function tolerationsOf({ spec }: Readonly<PodTemplateSpec>): Toleration[] {
   const tolerated: [string, string][] = [
     ["not-ready", "NoExecute"],
@@ -45,13 +45,13 @@ function tolerationsOf({ spec }: Readonly<PodTemplateSpec>): Toleration[] {
     ["memory-pressure", "NoSchedule"],
     ["pid-pressure", "NoSchedule"],
     ["unschedulable", "NoSchedule"],
-    // A pod in the host's network needs no other.
+    // A hostNetwork pod does not need the pod network.
     ...(spec?.hostNetwork === true ? [["network-unavailable", "NoSchedule"] satisfies [string, string]] : []),
   ];
   const all = [...spec?.tolerations ?? []];
   for (const [name, effect] of tolerated) {
     const added: Toleration = { key: `node.kubernetes.io/${name}`, operator: "Exists", effect };
-    // A toleration for a time becomes one for ever.
+    // Replace a time-limited toleration with a permanent one.
     const at = all.findIndex(({ key, operator, effect, value = "" }) =>
       key === added.key && operator === added.operator && effect === added.effect && value === ""
     );
@@ -61,7 +61,7 @@ function tolerationsOf({ spec }: Readonly<PodTemplateSpec>): Toleration[] {
   return all;
 }
 
-/** The DaemonSet's pod for one node: the ordinary scheduler sends it there. */
+/** Builds the DaemonSet's pod for one node. Node affinity makes the default scheduler bind it there. */
 export function daemonPod(daemonSet: Readonly<DaemonSet>, nodeName: string, hash: string): Pod {
   const template = daemonSet.spec?.template ?? {};
   const generation = templateGeneration(daemonSet);
@@ -83,7 +83,7 @@ export function daemonPod(daemonSet: Readonly<DaemonSet>, nodeName: string, hash
   };
 }
 
-/** The template's own required terms have been judged already; the node's name takes their place. */
+/** Replaces the required node affinity, which was already checked, with a match on the node's name. */
 function pinnedTo(nodeName: string, affinity: Affinity | undefined): Affinity {
   const term = { matchFields: [{ key: "metadata.name", operator: "In", values: [nodeName] }] };
   return {
@@ -95,7 +95,7 @@ function pinnedTo(nodeName: string, affinity: Affinity | undefined): Affinity {
   };
 }
 
-/** The node that the pod is on, or that it is meant for; undefined for an adopted pod that says neither. */
+/** Returns the node that the pod is bound or pinned to, or undefined for an adopted pod that has neither. */
 export function targetNode(pod: Readonly<Pod>): string | undefined {
   if (pod.spec?.nodeName) return pod.spec.nodeName;
   const required = pod.spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
@@ -107,20 +107,20 @@ export function targetNode(pod: Readonly<Pod>): string | undefined {
   return undefined;
 }
 
-/** The annotation that the server counts; older clients know templates by it. */
+/** Returns the template generation annotation, which the API server increments and older clients rely on. */
 export function templateGeneration({ metadata }: Readonly<DaemonSet>): string | undefined {
   const text = metadata?.annotations?.[generationAnnotation];
   return text !== undefined && /^-?[0-9]+$/.test(text) ? text : undefined;
 }
 
-/** The marks by which the pods of the present template are recognized. */
+/** The label values that identify pods of the current template. */
 export interface TemplateMark {
-  /** The present revision's. */
+  /** The hash of the current revision. */
   readonly hash: string;
   readonly generation: string | undefined;
 }
 
-/** Whether the pod is of the present template. */
+/** Returns whether the pod was created from the current template. */
 export function isUpdated({ metadata }: Readonly<Pod>, { hash, generation }: TemplateMark): boolean {
   const labels = metadata?.labels;
   return labels?.[revisionLabel] === hash || (generation !== undefined && labels?.[generationLabel] === generation);

@@ -3,20 +3,18 @@ import { scaledValue } from "../../api/int_or_string.ts";
 import { isPodAvailable } from "../../api/pods.ts";
 import { isUpdated, type NodeEligibility, type TemplateMark } from "./daemon_pods.ts";
 
-/** The state of a DaemonSet's pods and nodes, as its steps see it. */
+/** The state of a DaemonSet's pods and nodes during one sync. */
 export interface DaemonState extends TemplateMark {
   readonly daemonSet: Readonly<DaemonSet>;
-  /** Every node that there is, by name. */
+  /** The eligibility of every node, by name. */
   readonly verdicts: ReadonlyMap<string, NodeEligibility>;
-  /**
-   * The DaemonSet's pods by the node that they are on or meant for, with the one that counts first. No entry is empty.
-   */
+  /** The DaemonSet's pods by target node, with the preferred pod first. No list is empty. */
   readonly podsByNode: ReadonlyMap<string, readonly Readonly<Pod>[]>;
-  /** ms since the epoch */
+  /** The current time in ms since the epoch. */
   readonly now: number;
 }
 
-/** Pods to make, by node, and to delete. */
+/** The nodes to create pods on, and the pods to delete. */
 export interface Changes {
   readonly createOn: string[];
   readonly remove: Readonly<Pod>[];
@@ -27,7 +25,10 @@ export interface Limits {
   readonly unavailable: number;
 }
 
-/** Both rounded up; never both 0 where there is something to roll. @param desired nodes that are to have a pod */
+/**
+ * Resolves maxSurge and maxUnavailable, rounding up. A rolling update never gets 0 for both.
+ * @param desired the number of nodes that should run a pod
+ */
 function limitsOf(daemonSet: Readonly<DaemonSet>, desired: number): Limits {
   const { type, rollingUpdate } = daemonSet.spec?.updateStrategy ?? {};
   if (type !== "RollingUpdate") return { surge: 0, unavailable: 0 };
@@ -36,14 +37,14 @@ function limitsOf(daemonSet: Readonly<DaemonSet>, desired: number): Limits {
   return { surge, unavailable: desired > 0 && surge === 0 && unavailable === 0 ? 1 : unavailable };
 }
 
-/** Whether a new pod may stand beside the old one of its node. */
+/** Returns whether a new pod may run alongside the old pod on a node. */
 export function allowsSurge(daemonSet: Readonly<DaemonSet>): boolean {
   return limitsOf(daemonSet, 1).surge > 0;
 }
 
-/** One step of a rolling update. It is taken only when every node has what it should have otherwise. */
+/** Plans one step of a rolling update. Call it only when no other pods need to be created or deleted. */
 export function roll(state: DaemonState): Changes {
-  // Most of the time nothing is old: not worth a look at every node.
+  // Fast path: usually all pods are up to date.
   if ([...state.podsByNode.values()].every((pods) => pods.every((pod) => isUpdated(pod, state)))) {
     return { createOn: [], remove: [] };
   }
@@ -54,7 +55,7 @@ export function roll(state: DaemonState): Changes {
 
 type Pair = { readonly now: Readonly<Pod> | undefined; readonly old: Readonly<Pod> | undefined };
 
-/** The pods of each node that has or should have some, by name: the present and the old one; null where there are more. */
+/** Returns the current and old pod of each node that has or needs one, sorted by name. Null means duplicates. */
 function pairs(state: DaemonState): [string, Pair | null][] {
   const { verdicts, podsByNode } = state;
   const missing = [...verdicts].filter(([name, verdict]) => verdict === "run" && !podsByNode.has(name));
@@ -70,36 +71,36 @@ function pairs(state: DaemonState): [string, Pair | null][] {
 }
 
 /**
- * Deletes old pods; the nodes get new ones when those are gone. Old pods that are not available go at once, others
- * while fewer than `maxUnavailable` nodes are without. Invariant: an available pod is deleted only within that budget.
+ * Deletes old pods so that they are replaced. Unavailable ones are deleted at once, and available ones only while fewer
+ * than `maxUnavailable` nodes lack an available pod.
  */
 function replace(state: DaemonState, maxUnavailable: number): Changes {
   let unavailable = 0;
-  const useless: Readonly<Pod>[] = [];
+  const unavailableOld: Readonly<Pod>[] = [];
   const candidates: Readonly<Pod>[] = [];
   for (const [, pair] of pairs(state)) {
     if (pair === null || (pair.now === undefined) === (pair.old === undefined)) unavailable++;
     else if (pair.now !== undefined) unavailable += isAvailable(state, pair.now) ? 0 : 1;
-    else if (pair.old !== undefined) (isAvailable(state, pair.old) ? candidates : useless).push(pair.old);
+    else if (pair.old !== undefined) (isAvailable(state, pair.old) ? candidates : unavailableOld).push(pair.old);
   }
-  // Pods left behind by a rollout that another has overtaken must not raise the budget.
+  // Unavailable pods from a superseded rollout must count against the budget.
   // @see kubernetes#123232
-  unavailable += useless.length;
+  unavailable += unavailableOld.length;
   const budget = Math.max(0, maxUnavailable - unavailable);
-  return { createOn: [], remove: [...useless, ...candidates.slice(0, budget)] };
+  return { createOn: [], remove: [...unavailableOld, ...candidates.slice(0, budget)] };
 }
 
 /**
- * Makes new pods beside old ones on at most `maxSurge` nodes, and deletes an old pod when the new one is available. Nodes
- * whose old pod is not available get a new one whatever the surge. Where a node is not to have a pod any more, its old one
- * stays until as many are available as there are nodes that should have one.
+ * Creates new pods next to old ones on at most `maxSurge` nodes, and deletes each old pod once the new one is
+ * available. A node whose old pod is unavailable is exempt from the limit. An old pod on a node that is no longer
+ * eligible is kept until the desired number of pods is available without it.
  */
 function surge(state: DaemonState, maxSurge: number, desired: number): Changes {
   let surging = 0;
   let available = 0;
   const remove: Readonly<Pod>[] = [];
   const misplaced: Readonly<Pod>[] = [];
-  const needy: string[] = [];
+  const nodesWithUnavailablePod: string[] = [];
   const candidates: string[] = [];
   for (const [name, pair] of pairs(state)) {
     if (pair === null) {
@@ -113,7 +114,7 @@ function surge(state: DaemonState, maxSurge: number, desired: number): Changes {
     if (old === undefined) continue;
     if (now === undefined) {
       if (state.verdicts.get(name) !== "run") misplaced.push(old);
-      else (oldAvailable ? candidates : needy).push(name);
+      else (oldAvailable ? candidates : nodesWithUnavailablePod).push(name);
     } else if (!oldAvailable) {
       remove.push(old);
     } else {
@@ -123,7 +124,10 @@ function surge(state: DaemonState, maxSurge: number, desired: number): Changes {
   }
   const spare = Math.max(0, available - desired);
   const budget = Math.max(0, maxSurge - surging);
-  return { createOn: [...needy, ...candidates.slice(0, budget)], remove: [...remove, ...misplaced.slice(0, spare)] };
+  return {
+    createOn: [...nodesWithUnavailablePod, ...candidates.slice(0, budget)],
+    remove: [...remove, ...misplaced.slice(0, spare)],
+  };
 }
 
 function isAvailable({ daemonSet, now }: DaemonState, pod: Readonly<Pod>): boolean {

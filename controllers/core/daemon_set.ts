@@ -28,26 +28,27 @@ import { nextAvailable, podCreation, podDeletion } from "./replica_pods.ts";
 export interface DaemonSetView {
   readonly daemonSet: Readonly<DaemonSet>;
   readonly nodes: readonly Readonly<Node>[];
-  /** Pods of the namespace that it controls, and those that nothing controls. */
+  /** The namespace's pods that the DaemonSet controls or that have no controller. */
   readonly pods: readonly Readonly<Pod>[];
-  /** The same of ControllerRevisions. */
+  /** The namespace's ControllerRevisions that the DaemonSet controls or that have no controller. */
   readonly revisions: readonly Readonly<ControllerRevision>[];
-  /** Finds the revision of this name in the namespace, whoever owns it. */
+  /** Finds a revision in the namespace by name, regardless of its owner. */
   readonly revisionNamed: (name: string) => Readonly<ControllerRevision> | undefined;
-  /** Nodes whose pod failed and was replaced lately. */
+  /** The back-off of each node whose pod failed recently. */
   readonly failed: ReadonlyMap<string, FailedPod>;
-  /** Pods that may be created, and deleted, at once. */
+  /** The maximum number of pods to create, and to delete, per sync. */
   readonly burst: number;
 }
 
 export interface DaemonSetDecision extends Decision {
-  /** Nodes whose failed pod is deleted now; the next one that fails there waits longer. */
+  /** The nodes whose failed pod is being deleted, and whose back-off must therefore increase. */
   readonly failedOn: readonly string[];
 }
 
 /**
- * One pod on each node that should have one; its history, its rollout. One step at a time: a rollout goes on only when
- * every node has what it should have otherwise. @param now ms since the epoch
+ * Syncs a DaemonSet's pods, revisions and status. A rollout advances only when no other pods need to be created or
+ * deleted.
+ * @param now ms since the epoch
  */
 export function reconcileDaemonSet(view: DaemonSetView, now: number): DaemonSetDecision {
   const { daemonSet } = view;
@@ -58,7 +59,7 @@ export function reconcileDaemonSet(view: DaemonSetView, now: number): DaemonSetD
   const owner = { info: daemonSets, object: daemonSet };
   const claimed = claim(owner, selector, pods, view.pods);
   const revisions = claimRevisions(owner, selector, view.revisions);
-  // Adoption changes what the next step sees; take that step first.
+  // Adopt first, because adoption changes the input of the following steps.
   const adoptions = [...revisions.actions, ...claimed.actions];
   if (adoptions.length > 0) return step(adoptions);
 
@@ -81,8 +82,7 @@ export function reconcileDaemonSet(view: DaemonSetView, now: number): DaemonSetD
   const used = new Set(claimed.owned.map((pod) => pod.metadata?.labels?.[revisionLabel]));
   const actions = [
     ...history.actions,
-    // Scaling changes pods, not this object, so the status may be written beside it; but first, or a failure to create
-    // would keep the status from being written.
+    // Write the status before creating pods, so that a failed creation does not block the update.
     ...statusUpdate(state, history),
     ...managed.notes,
     ...podActions(state, changes, view.burst),
@@ -104,11 +104,11 @@ function isIdle({ createOn, remove }: Changes): boolean {
   return createOn.length + remove.length === 0;
 }
 
-/** Pods of a revision that is about to go for another that holds the same get that one's label. */
+/** Relabels the pods of duplicate revisions with the current revision's hash, and deletes the duplicates. */
 function withoutDuplicates({ current, duplicates }: History, owned: readonly Readonly<Pod>[]): Action[] {
   const hash = revisionHash(current, revisionLabel);
-  const doomed = new Set(duplicates.map((each) => revisionHash(each, revisionLabel)));
-  const relabelled = owned.filter(({ metadata }) => doomed.has(metadata?.labels?.[revisionLabel] ?? ""));
+  const duplicateHashes = new Set(duplicates.map((each) => revisionHash(each, revisionLabel)));
+  const relabelled = owned.filter(({ metadata }) => duplicateHashes.has(metadata?.labels?.[revisionLabel] ?? ""));
   return [
     ...relabelled.map((object): Action => ({
       kind: "patch",
@@ -125,7 +125,7 @@ function stateOf(view: DaemonSetView, owned: readonly Readonly<Pod>[], history: 
   const placement = placementOf(daemonSet);
   const byName = new Map<string, Readonly<Pod>[]>();
   for (const pod of owned) {
-    // Finished, and held only by a finalizer or by whoever removes it: nothing is left to do about it.
+    // Ignore a finished pod that is already being deleted.
     if (isPodTerminal(pod) && pod.metadata?.deletionTimestamp !== undefined) continue;
     const name = targetNode(pod);
     if (name === undefined) continue;
@@ -143,16 +143,16 @@ function stateOf(view: DaemonSetView, owned: readonly Readonly<Pod>[], history: 
   };
 }
 
-/** The pod that counts for its node comes first: one that is on it, the oldest. */
+/** Orders a node's pods by preference: scheduled ones first, then the oldest. */
 function scheduledFirst(a: Readonly<Pod>, b: Readonly<Pod>): number {
   return Number(!a.spec?.nodeName) - Number(!b.spec?.nodeName) || byCreation(a, b);
 }
 
 function podActions({ daemonSet, hash }: DaemonState, { createOn, remove }: Changes, burst: number): Action[] {
   const made = createOn.slice(0, burst).map((node) => daemonPod(daemonSet, node, hash));
-  // A pod that cannot be created, as under a quota, must not hold up the pods that have to go.
+  // Delete first, so that a failed creation (for example by quota) does not block deletions.
   return [
-    // A pod that seems unavailable costs nothing to delete, unless it has become ready since.
+    // Require the same resourceVersion, because a pod that looked unavailable may have become ready.
     ...(remove.length === 0
       ? []
       : [{ ...podDeletion(daemonSets, daemonSet, remove.slice(0, burst)), sameVersion: true }]),

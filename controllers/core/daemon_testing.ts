@@ -1,4 +1,4 @@
-/** A world for tests of the DaemonSet's core: applies what it decides, and lets scheduler and kubelets take random turns. */
+/** Test helpers that apply the DaemonSet reconciler's decisions and simulate the scheduler and kubelets. */
 import type { ControllerRevision, DaemonSet, DaemonSetSpec, Node, Pod, Taint } from "../../api/gen/types.ts";
 import { isPodActive, isPodAvailable } from "../../api/pods.ts";
 import { formatTime } from "../../api/time.ts";
@@ -36,7 +36,7 @@ export class DaemonWorld {
   readonly pods = new Map<string, Pod>();
   readonly revisions = new Map<string, ControllerRevision>();
   readonly failed = new Map<string, FailedPod>();
-  /** `reason message` of what was announced. */
+  /** The recorded events, as `reason message`. */
   readonly events: string[] = [];
   now = Date.UTC(2026, 0, 1);
   #made = 0;
@@ -57,7 +57,7 @@ export class DaemonWorld {
     this.edit((spec) => spec.template.spec = { containers: [{ name: "c", image }] });
   }
 
-  /** Decides, and does what was decided. */
+  /** Runs the reconciler once and applies its actions. */
   reconcile(): DaemonSetDecision {
     const decision = reconcileDaemonSet({
       daemonSet: this.daemonSet,
@@ -114,7 +114,7 @@ export class DaemonWorld {
     this.pods.set(name, { ...object, metadata, status: { phase: "Pending" } });
   }
 
-  /** A pod that no kubelet has yet goes at once, as one that has finished. */
+  /** Deletes an object. An unscheduled or finished pod is removed immediately; other pods start terminating. */
   #delete(name: string): void {
     this.revisions.delete(name);
     const pod = this.pods.get(name);
@@ -130,7 +130,7 @@ export class DaemonWorld {
     this.pods.set(pod.metadata?.name ?? "", { ...pod, status: { phase, conditions } });
   }
 
-  /** The next thing that happens to the pod, if anything does. */
+  /** Advances a pod by one lifecycle step, if it has one pending. */
   advance(pod: Pod): void {
     const name = pod.metadata?.name ?? "";
     if (!pod.spec?.nodeName) {
@@ -151,7 +151,7 @@ export class DaemonWorld {
     if (random.int(2) === 0) this.reconcile();
   }
 
-  /** Until nothing happens any more. */
+  /** Advances the pods and reconciles until a steady state is reached. */
   settle(): void {
     for (let i = 0; i < 500; i++) {
       this.now += 1_000;
@@ -163,7 +163,7 @@ export class DaemonWorld {
     throw new Error("does not settle");
   }
 
-  /** Pods by node: `n1: v1 v2`; a pod in deletion in brackets. */
+  /** Lists the pods as `node: image`, with the image in parentheses for a terminating pod. */
   show(): string[] {
     const text = [...this.pods.values()].map((pod) => {
       const image = pod.spec?.containers[0]?.image ?? "";
@@ -172,7 +172,7 @@ export class DaemonWorld {
     return text.sort();
   }
 
-  /** Nodes with an available pod that is not in deletion. */
+  /** The number of nodes that have an available, non-terminating pod. */
   get available(): number {
     const minReadySeconds = this.daemonSet.spec?.minReadySeconds ?? 0;
     const on = [...this.pods.values()].filter((pod) =>
@@ -181,7 +181,7 @@ export class DaemonWorld {
     return new Set(on).size;
   }
 
-  /** The most pods of one node. @param which counts them */
+  /** Counts the pods that match `which` on each node. */
   countOn(which: (pod: Pod) => boolean): Map<string, number> {
     const counts = new Map<string, number>();
     for (const pod of [...this.pods.values()].filter(which)) {

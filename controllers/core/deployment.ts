@@ -35,20 +35,21 @@ import { type Rebase } from "../../api/time.ts";
 
 export interface DeploymentView {
   readonly deployment: Readonly<Deployment>;
-  /** ReplicaSets of the namespace that it controls, and those that nothing controls. */
+  /** The namespace's ReplicaSets that the Deployment controls or that have no controller. */
   readonly replicaSets: readonly Readonly<ReplicaSet>[];
-  /** Pods of the Deployment's ReplicaSets, terminating ones too. */
+  /** The pods of the Deployment's ReplicaSets, including terminating ones. */
   readonly pods: readonly Readonly<Pod>[];
-  /** The ReplicaSet that has the name which the next one would get, whoever owns it. */
+  /** Any existing ReplicaSet that has the name that the new one would get. */
   readonly namesake: Readonly<ReplicaSet> | undefined;
-  /** Why the last try to create a ReplicaSet failed, if it did. */
+  /** The error from the last attempt to create a ReplicaSet, if it failed. */
   readonly createFailure: string | null;
   readonly rebase?: Rebase;
 }
 
 /**
- * One step of a Deployment: at most one change of sizes, then the status; the next step follows when the informers show
- * the change. @param now ms since the epoch
+ * Plans one step of a Deployment: at most one scaling change, then the status. The next step runs when the informers
+ * have seen the change.
+ * @param now ms since the epoch
  */
 export function reconcileDeployment(view: DeploymentView, now: number): Decision {
   const { deployment } = view;
@@ -60,7 +61,7 @@ export function reconcileDeployment(view: DeploymentView, now: number): Decision
     replicaSets,
     view.replicaSets,
   );
-  // Adoption changes what the next step sees; take that step first.
+  // Adopt first, because adoption changes the input of the following steps.
   if (actions.length > 0) return decide(actions);
   const sets = setsOf(deployment, owned);
   if (deployment.metadata?.deletionTimestamp !== undefined) return finish(view, sets, [], "counted", now);
@@ -69,7 +70,7 @@ export function reconcileDeployment(view: DeploymentView, now: number): Decision
   return roll(view, sets, now);
 }
 
-/** Paused, or another size: existing ReplicaSets are resized, no new one is made. */
+/** Handles a paused or rescaled Deployment: resizes the existing ReplicaSets without creating one. */
 function sync(view: DeploymentView, sets: Sets, now: number): Decision {
   const { deployment } = view;
   if (sets.current !== null) annotateCurrent(deployment, sets.current, nextRevision(sets.olds));
@@ -102,13 +103,13 @@ function roll(view: DeploymentView, sets: Sets, now: number): Decision {
   }
   annotateCurrent(deployment, sets.current, nextRevision(sets.olds));
   const size = newShareSize(sets.current.share, sharesOf(sets), desired, fenceposts);
-  // One step at a time: growing uses the surge that shrinking would have to free.
+  // Scale either up or down in one step, because scaling up uses the surge that scaling down frees.
   if (size !== sets.current.share.replicas) sets.current.share.replicas = size;
   else shrinkOld(sets.current.share, sets.olds.map((old) => old.share), desired, fenceposts);
   return finish(view, sets, [...patchesOf(deployment, sets), ...tidyWhenComplete(deployment, sets)], "rollout", now);
 }
 
-/** All old pods go before the first new one comes. */
+/** Implements the Recreate strategy: all old pods must be gone before a new one is created. */
 function recreate(view: DeploymentView, sets: Sets, now: number): Decision {
   const { deployment } = view;
   const desired = deployment.spec?.replicas ?? 1;
@@ -136,7 +137,7 @@ function sharesOf(sets: Sets): Share[] {
   return members.map((member) => member.share).sort((a, b) => a.age - b.age);
 }
 
-/** Makes the ReplicaSet of the current template. A name taken by a stranger is a hash collision: count it, hash anew. */
+/** Creates the ReplicaSet for the current template. If an unrelated one has its name, increments collisionCount. */
 function create(view: DeploymentView, sets: Sets, replicas: number, now: number): Decision {
   const { deployment, namesake, createFailure } = view;
   if (namesake !== undefined && !isOurs(deployment, namesake)) {
@@ -169,15 +170,15 @@ function create(view: DeploymentView, sets: Sets, replicas: number, now: number)
         : `Created new replica set ${quote(name)}`,
     }, now)
     : pausedConditions(deployment, now);
-  // A generation whose ReplicaSet cannot be made is not observed yet.
+  // Do not advance observedGeneration while the ReplicaSet cannot be created.
   const status = failed
     ? { ...deployment.status, ...(conditions.length === 0 ? {} : { conditions }) }
     : countedStatus(deployment, sets, conditions, now);
-  // The revision goes with the status, which spares a write of its own.
+  // Send the revision annotation with the status update, which saves a write.
   const annotations = { ...deployment.metadata?.annotations, [revisionAnnotation]: String(revision) };
   const revised = failed ? deployment : { ...deployment, metadata: { ...deployment.metadata, annotations } };
   const update = equalJson(status, deployment.status ?? {}) ? [] : [writeStatus(revised, status)];
-  // After a failure its condition is written first: the creation may well fail again and end the round.
+  // After a failure, write the condition first, because the creation may fail again and abort the sync.
   return decide(failed ? [...update, action] : [action, ...update]);
 }
 
@@ -186,7 +187,7 @@ function isOurs(deployment: Readonly<Deployment>, replicaSet: Readonly<ReplicaSe
     sameTemplate(replicaSet.spec?.template, deployment.spec?.template);
 }
 
-/** Ends the step: the changes decided, then the Deployment's own revision or, once that is right, its status. */
+/** Completes a step: applies `actions`, then updates the Deployment's revision or, if that is current, its status. */
 function finish(
   view: DeploymentView,
   sets: Sets,
@@ -197,8 +198,8 @@ function finish(
   const { deployment } = view;
   const revision = sets.current === null ? 0n : later(revisionOf(sets.current.replicaSet), nextRevision(sets.olds));
   if (sets.current !== null && revisionOf(deployment) !== revision) {
-    // The status would be refused now, since this changes the resourceVersion it was computed from.
-    // Through `status`, as upstream: an annotation set on the object itself counts as a new generation.
+    // Skip the status, which would conflict with this patch. Patch through the status subresource, as upstream does,
+    // because changing an annotation on the object itself increments the generation.
     const patch = { metadata: { annotations: { [revisionAnnotation]: String(revision) } } };
     const set = { kind: "patch", info: deployments, object: deployment, patch, subresource: "status" } as const;
     return decide([...actions, set]);
@@ -211,7 +212,7 @@ function finish(
   return decide([...actions, ...update], requeueAfterMs);
 }
 
-/** A ReplicaSet that was there before progress was watched begins its deadline now. */
+/** Adds the Progressing condition if the current ReplicaSet exists without one, which starts the progress deadline. */
 function foundConditions(deployment: Readonly<Deployment>, sets: Sets, now: number): DeploymentCondition[] {
   const conditions = pausedConditions(deployment, now);
   const known = conditions.some((condition) => condition.type === "Progressing");

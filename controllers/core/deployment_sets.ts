@@ -13,7 +13,7 @@ const historyAnnotation = "deployment.kubernetes.io/revision-history";
 const desiredAnnotation = "deployment.kubernetes.io/desired-replicas";
 const maxAnnotation = "deployment.kubernetes.io/max-replicas";
 const nameMax = 253;
-/** Annotations of the Deployment that its ReplicaSets do not get. */
+/** The Deployment annotations that are not copied to its ReplicaSets. */
 const notCopied = new Set([
   "kubectl.kubernetes.io/last-applied-configuration",
   revisionAnnotation,
@@ -23,7 +23,7 @@ const notCopied = new Set([
   "deprecated.deployment.rollback.to",
 ]);
 
-/** A ReplicaSet and what this round wants changed in it; written as one patch, so that it is decided on one version. */
+/** A ReplicaSet and its pending changes, which are sent as a single patch against one resourceVersion. */
 export interface Member {
   readonly replicaSet: Readonly<ReplicaSet>;
   readonly share: Share;
@@ -32,9 +32,9 @@ export interface Member {
 }
 
 export interface Sets {
-  /** The one whose template is the Deployment's, if there is. */
+  /** The ReplicaSet that has the Deployment's current template, if any. */
   readonly current: Member | null;
-  /** The others, oldest first. */
+  /** The other ReplicaSets, oldest first. */
   readonly olds: readonly Member[];
 }
 
@@ -66,19 +66,19 @@ function isObserved(replicaSet: Readonly<ReplicaSet>): boolean {
   return (replicaSet.metadata?.generation ?? 0) <= (replicaSet.status?.observedGeneration ?? 0);
 }
 
-/** Equality of pod templates but for the hash label, which the Deployment's lacks. */
+/** Compares pod templates, ignoring the hash label that the Deployment's template lacks. */
 export function sameTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
   return equalTemplates(withoutHash(a), withoutHash(b));
 }
 
 function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec {
   const { [hashLabel]: _, ...labels } = template?.metadata?.labels ?? {};
-  // creationTimestamp: null, an old client's habit, says nothing.
+  // Ignore `creationTimestamp: null`, which older clients send.
   const { creationTimestamp: __, labels: ___, ...metadata } = template?.metadata ?? {};
   return { ...template, metadata: { ...metadata, labels } };
 }
 
-/** The name that the ReplicaSet for the present template has. */
+/** Returns the name of the ReplicaSet for the current template. */
 export function replicaSetName(deployment: Readonly<Deployment>): string {
   const suffix = `-${hashOf(deployment)}`;
   return (deployment.metadata?.name ?? "").slice(0, nameMax - suffix.length) + suffix;
@@ -88,7 +88,7 @@ function hashOf(deployment: Readonly<Deployment>): string {
   return podTemplateHash(deployment.spec?.template ?? {}, deployment.status?.collisionCount ?? 0);
 }
 
-/** A ReplicaSet for the Deployment's template. @param replicas its first size */
+/** Builds a ReplicaSet for the Deployment's template. @param replicas its initial size */
 export function newReplicaSet(deployment: Readonly<Deployment>, replicas: number, revision: bigint): ReplicaSet {
   const hash = hashOf(deployment);
   const { template, selector, minReadySeconds } = deployment.spec ?? { template: {}, selector: {} };
@@ -120,19 +120,19 @@ function copiedAnnotations(deployment: Readonly<Deployment>): Record<string, str
   );
 }
 
-/** The Deployment's size, written on each ReplicaSet that is scaled: tells a change of size from a rollout. */
+/** Returns the annotations that record the Deployment's size on a ReplicaSet, to distinguish scaling from a rollout. */
 function sizeAnnotations(deployment: Readonly<Deployment>): Record<string, string> {
   const desired = deployment.spec?.replicas ?? 1;
   return { [desiredAnnotation]: String(desired), [maxAnnotation]: String(desired + fencepostsOf(deployment).surge) };
 }
 
-/** Returns the revision in 64 bits, as upstream does, since people and tests set it to anything. */
+/** Parses the revision as a 64-bit integer, as upstream does, because users and tests set arbitrary values. */
 export function revisionOf(object: { metadata?: { annotations?: Record<string, string> } }): bigint {
   const text = object.metadata?.annotations?.[revisionAnnotation] ?? "";
   return /^\d{1,19}$/.test(text) ? BigInt(text) : 0n;
 }
 
-/** The revision after those of the old ReplicaSets. */
+/** Returns the highest revision of the old ReplicaSets plus one. */
 export function nextRevision(olds: readonly Member[]): bigint {
   return 1n + olds.map((each) => revisionOf(each.replicaSet)).reduce(later, 0n);
 }
@@ -141,7 +141,9 @@ export function later(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
 }
 
-/** Brings the current ReplicaSet's annotations up to date; a rollback to it gives it a new revision and keeps the old ones. */
+/**
+ * Updates the current ReplicaSet's annotations. After a rollback it gets a new revision, and its old one is recorded.
+ */
 export function annotateCurrent(deployment: Readonly<Deployment>, current: Member, revision: bigint): void {
   const have = current.replicaSet.metadata?.annotations ?? {};
   const old = revisionOf(current.replicaSet);
@@ -161,7 +163,7 @@ export function annotateCurrent(deployment: Readonly<Deployment>, current: Membe
   if ((current.replicaSet.spec?.minReadySeconds ?? 0) !== minReadySeconds) current.minReadySeconds = minReadySeconds;
 }
 
-/** Whether an active ReplicaSet was last sized for another size of the Deployment. */
+/** Returns whether an active ReplicaSet was last scaled for a different `spec.replicas` of the Deployment. */
 export function isScaling(deployment: Readonly<Deployment>, { current, olds }: Sets): boolean {
   const members = current === null ? olds : [...olds, current];
   return members.some(({ replicaSet }) => isSizedForOther(deployment, replicaSet));
@@ -172,7 +174,7 @@ function isSizedForOther(deployment: Readonly<Deployment>, { metadata, spec }: R
   return (spec?.replicas ?? 1) > 0 && recorded !== undefined && recorded !== String(deployment.spec?.replicas ?? 1);
 }
 
-/** Whether the current ReplicaSet has all the replicas wanted, all of them available: the old ones may go. */
+/** Returns whether the current ReplicaSet has all desired replicas available, so that old ones can be scaled to 0. */
 export function isSaturated(deployment: Readonly<Deployment>, current: Member | null): boolean {
   const desired = deployment.spec?.replicas ?? 1;
   if (current === null) return false;
@@ -181,14 +183,14 @@ export function isSaturated(deployment: Readonly<Deployment>, current: Member | 
     (replicaSet.spec?.replicas ?? 1) === desired && (replicaSet.status?.availableReplicas ?? 0) === desired;
 }
 
-/** One patch for each ReplicaSet that is to change. */
+/** Returns one patch for each ReplicaSet that has pending changes. */
 export function patchesOf(deployment: Readonly<Deployment>, sets: Sets): Action[] {
   const actions: Action[] = [];
   for (const member of [...(sets.current === null ? [] : [sets.current]), ...sets.olds]) {
     const { replicaSet, share } = member;
     const before = replicaSet.spec?.replicas ?? 1;
     const resized = share.replicas !== before;
-    // One that keeps its size keeps its annotations, unless they would be taken for a scaling again and again.
+    // Also update stale size annotations without a resize, or every sync would detect a scaling event.
     const sizes = resized || isSizedForOther(deployment, replicaSet) ? sizeAnnotations(deployment) : {};
     const annotations = { ...member.annotations, ...sizes };
     const spec = {

@@ -6,7 +6,7 @@ import { withoutZeros } from "./action.ts";
 import type { Sets } from "./deployment_sets.ts";
 import { fencepostsOf } from "./rolling.ts";
 
-/** Stands for "no deadline", as upstream's maximum int32 does. */
+/** The maximum int32 means "no deadline", as upstream. */
 const noDeadlineSeconds = 2_147_483_647;
 
 const countFields = [
@@ -28,8 +28,8 @@ export function conditionOf(status: DeploymentStatus | undefined, type: string):
 }
 
 /**
- * Sets a condition. Unchanged status and reason leave it as it is; an unchanged status keeps its lastTransitionTime.
- * @param fresh write even so: only lastUpdateTime is to move
+ * Sets a condition, unless its status and reason are unchanged. An unchanged status keeps its lastTransitionTime.
+ * @param fresh update it regardless, to advance lastUpdateTime
  */
 export function withCondition(
   conditions: readonly DeploymentCondition[],
@@ -60,7 +60,7 @@ export function pausedConditions(deployment: Readonly<Deployment>, now: number):
   }, now);
 }
 
-/** Numbers and the Available condition, from the ReplicaSets as they are. */
+/** Computes the replica counts and the Available condition from the ReplicaSets. */
 export function countedStatus(
   deployment: Readonly<Deployment>,
   { current, olds }: Sets,
@@ -92,7 +92,7 @@ export function countedStatus(
   return withoutZeros(status, countFields);
 }
 
-/** All replicas are of the current template and available, and none of the old are left. */
+/** Returns whether all replicas are updated and available, and no old ones remain. */
 export function isComplete(deployment: Readonly<Deployment>, status: DeploymentStatus): boolean {
   const desired = deployment.spec?.replicas ?? 1;
   const { updatedReplicas = 0, replicas = 0, availableReplicas = 0 } = status;
@@ -112,8 +112,8 @@ function hasProgressed(before: DeploymentStatus, after: DeploymentStatus): boole
 }
 
 /**
- * {@linkcode countedStatus} plus what a rollout says of itself: Progressing with upstream's reasons, ReplicaFailure
- * handed up from the ReplicaSets. `requeueAfterMs`: when lack of progress would exceed the deadline.
+ * Extends {@linkcode countedStatus} with the Progressing condition and the ReplicaSets' ReplicaFailure condition.
+ * `requeueAfterMs` is the time until the progress deadline expires.
  */
 export function rolloutStatus(
   deployment: Readonly<Deployment>,
@@ -143,7 +143,7 @@ export function rolloutStatus(
       next = progress("True", "ReplicaSetUpdated", "is progressing.", true);
       requeueAfterMs = deadlineMs + 1000;
     } else if (progressing?.reason === "ProgressDeadlineExceeded") {
-      // Reported already.
+      // The timeout has already been reported.
     } else if (progressing !== undefined && progressing.reason !== "NewReplicaSetAvailable" && leftMs < 0) {
       next = progress("False", "ProgressDeadlineExceeded", "has timed out progressing.");
     } else if (progressing !== undefined && leftMs >= 0) {

@@ -15,15 +15,15 @@ export interface DisruptionView {
   readonly scales: ReadonlyMap<string, Scale>;
 }
 
-/** How many pods there should be, and by whose word: a Deployment's ReplicaSets share the Deployment's. Or why nobody says. */
+/** A controller's replica count and its source (a Deployment for its ReplicaSets), or the reason it is unknown. */
 export type Scale = { readonly by: string; readonly replicas: number } | { readonly problem: string };
 
-/** An evicted pod that is still there after this was not deleted, and counts again (upstream's DeletionTimeout). */
+/** An evicted pod that still exists after this time counts as healthy again (upstream's DeletionTimeout). */
 const deletionTimeoutMs = 120_000;
 
 /**
- * How many of a budget's pods may be evicted now. Evictions take from `disruptionsAllowed` and name their pod; a named
- * pod counts as gone until it is.
+ * Computes how many of a budget's pods may be evicted. Each eviction decrements `disruptionsAllowed` and lists its pod
+ * in `disruptedPods`, where it counts as unhealthy until it is deleted.
  * @param now ms since the epoch
  * @see kubernetes pkg/controller/disruption
  */
@@ -31,8 +31,8 @@ export function reconcileBudget({ budget, pods, scales }: DisruptionView, now: n
   const expected = expectation(budget, pods, scales);
   if (typeof expected === "string") return failed(budget, expected, now);
   const { disrupted, notDeleted, requeueAfterMs } = stillDisrupted(budget, pods, now);
-  const living = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
-  const healthy = living.filter((pod) => !(nameOf(pod) in disrupted) && isPodReady(pod)).length;
+  const nonTerminating = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
+  const healthy = nonTerminating.filter((pod) => !(nameOf(pod) in disrupted) && isPodReady(pod)).length;
   const spare = expected.pods > 0 ? Math.max(0, healthy - expected.healthy) : 0;
   const status = {
     observedGeneration: budget.metadata?.generation ?? 0,
@@ -44,15 +44,15 @@ export function reconcileBudget({ budget, pods, scales }: DisruptionView, now: n
     conditions: conditionsOf(budget, spare > 0 ? "SufficientPods" : "InsufficientPods", "", now),
   };
   const write = sameStatus(status, budget.status) ? [] : [update(budget, status)];
-  return decide([...write, ...notDeleted, ...remarks(budget, pods)], requeueAfterMs);
+  return decide([...write, ...notDeleted, ...diagnosticEvents(budget, pods)], requeueAfterMs);
 }
 
-/** Whether the budget is a share of what the pods' controllers ask for, not a count of the pods that there are. */
+/** Returns whether the budget depends on the controllers' replica counts instead of the existing pods. */
 export function needsScales({ spec }: Readonly<PodDisruptionBudget>): boolean {
   return spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === "string";
 }
 
-function remarks(budget: Readonly<PodDisruptionBudget>, pods: readonly Readonly<Pod>[]): Action[] {
+function diagnosticEvents(budget: Readonly<PodDisruptionBudget>, pods: readonly Readonly<Pod>[]): Action[] {
   const announce = eventsFor(podDisruptionBudgets, budget);
   if (pods.length === 0) return [{ kind: "announce", event: announce("Normal", "NoPods", "No matching pods found") }];
   if (!needsScales(budget) || pods.every(({ metadata }) => controllerOf(metadata) !== undefined)) return [];
@@ -62,7 +62,7 @@ function remarks(budget: Readonly<PodDisruptionBudget>, pods: readonly Readonly<
   return [{ kind: "announce", event: announce("Warning", "UnmanagedPods", message) }];
 }
 
-/** As Go prints it. */
+/** Formats a label selector as Go prints it. */
 function goText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const labels = Object.keys(matchLabels).sort().map((key) => `${key}: ${matchLabels[key]},`);
   const expressions = matchExpressions.map(({ key, operator, values = [] }) =>
@@ -76,14 +76,14 @@ function nameOf(pod: Readonly<Pod>): string {
   return pod.metadata?.name ?? "";
 }
 
-/** How many pods there should be, and how many of them must stay healthy; a text when that cannot be told. */
+/** Returns the expected and the desired healthy pod counts, or an error message if they cannot be determined. */
 function expectation(
   { spec }: Readonly<PodDisruptionBudget>,
   pods: readonly Readonly<Pod>[],
   scales: ReadonlyMap<string, Scale>,
 ): { readonly pods: number; readonly healthy: number } | string {
   const { minAvailable, maxUnavailable } = spec ?? {};
-  // A budget that says nothing expects nothing, and so lets nothing go.
+  // A budget with neither field expects no pods, and therefore allows no disruptions.
   if (maxUnavailable === undefined && minAvailable === undefined) return { pods: 0, healthy: 0 };
   if (maxUnavailable === undefined && typeof minAvailable !== "string") {
     return { pods: pods.length, healthy: minAvailable ?? 0 };
@@ -102,12 +102,12 @@ function expectation(
   return { pods: total, healthy: share(minAvailable ?? 0, total) };
 }
 
-/** A number, or a percentage of `total`, rounded up. */
+/** Resolves a number or a percentage of `total`, rounding up. */
 function share(value: number | string, total: number): number {
   return typeof value === "number" ? value : Math.ceil(Number.parseInt(value, 10) * total / 100);
 }
 
-/** Evicted pods that are still to go, and when to look whether they went. */
+/** Returns the evicted pods that are not deleted yet, and the delay until the first of them times out. */
 function stillDisrupted(
   { metadata, status }: Readonly<PodDisruptionBudget>,
   pods: readonly Readonly<Pod>[],
@@ -144,8 +144,8 @@ function failed(budget: Readonly<PodDisruptionBudget>, why: string, now: number)
 }
 
 /**
- * Returns the budget's conditions, keeping those of other controllers. A generation that could not be evaluated is not
- * observed.
+ * Returns the budget's conditions, keeping those of other controllers. A failed sync does not advance
+ * observedGeneration.
  */
 function conditionsOf(
   { metadata, status: stored }: Readonly<PodDisruptionBudget>,
@@ -159,7 +159,7 @@ function conditionsOf(
     .map((each) => each.type === type && observedGeneration > 0 ? { ...each, observedGeneration } : each);
 }
 
-/** Zeros may be left out of what was stored. */
+/** Compares statuses, treating omitted counts as 0. */
 function sameStatus(status: object, stored: object | undefined): boolean {
   const zeros = { disruptionsAllowed: 0, currentHealthy: 0, desiredHealthy: 0, expectedPods: 0 };
   return equalJson({ ...zeros, ...status }, { ...zeros, ...stored });

@@ -10,8 +10,9 @@ const type = "DisruptionTarget";
 type Cause = Readonly<Pick<PodCondition, "reason" | "message" | "observedGeneration">>;
 
 /**
- * The pod's conditions, with the one that says that it goes for no fault of its own: Jobs' failure policies and people read
- * it. Null when it says so already. @param now ms since the epoch
+ * Returns the pod's conditions with DisruptionTarget set, which Job failure policies read, or null if it is already
+ * set.
+ * @param now ms since the epoch
  */
 export function disruptedConditions(
   pod: Readonly<Pod>,
@@ -29,7 +30,7 @@ export function disruptedConditions(
   }];
 }
 
-/** Gives the pod that condition, then deletes it. */
+/** Sets the pod's DisruptionTarget condition and then deletes it. */
 export function disrupt(
   pod: Readonly<Pod>,
   why: Cause,
@@ -45,7 +46,10 @@ export function disrupt(
   ];
 }
 
-/** The condition of a pod that was to be deleted and is not. A kubelet that ends a pod does not delete it. */
+/**
+ * Returns the DisruptionTarget condition of a pod that is not deleted yet. Kubelet terminations never delete, so they
+ * are ignored.
+ */
 export function pendingDisruption(pod: Readonly<Pod>): PodCondition | undefined {
   const condition = podCondition(pod, type);
   return condition?.status === "True" && condition.reason !== "TerminationByKubelet" && isPodActive(pod)
@@ -53,7 +57,9 @@ export function pendingDisruption(pod: Readonly<Pod>): PodCondition | undefined 
     : undefined;
 }
 
-/** Takes back the condition when whoever set it has not gone on to delete the pod: a Job would excuse its next failure. */
+/**
+ * Resets a stale DisruptionTarget condition of a pod that was never deleted, or a Job would ignore its next failure.
+ */
 export function expireDisruption(pod: Readonly<Pod>, now: number): Decision {
   const pending = pendingDisruption(pod);
   if (pending === undefined) return decide([]);

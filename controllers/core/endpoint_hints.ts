@@ -7,17 +7,17 @@ import { compareStrings } from "../../api/go_text.ts";
 import { parseMilli } from "../../api/quantity.ts";
 
 export const zoneLabel = "topology.kubernetes.io/zone";
-/** How much more than its even share of the traffic an endpoint may be expected to get. */
+/** The most traffic that an endpoint may be expected to receive, as a multiple of its even share. */
 const overload = 1.2;
 
-/** The older annotation decides where both are there. */
+/** Returns whether the Service enables topology-aware routing. The older annotation takes precedence. */
 export function wantsTopologyHints({ metadata }: Readonly<Service>): boolean {
   const mode = metadata?.annotations?.["service.kubernetes.io/topology-aware-hints"] ??
     metadata?.annotations?.["service.kubernetes.io/topology-mode"];
   return mode === "Auto" || mode === "auto";
 }
 
-/** Millicores that stand for the traffic from a node; undefined where none is expected. */
+/** Returns a node's allocatable millicores as a proxy for its traffic, or undefined if it is excluded. */
 export function trafficWeight({ metadata, status }: Readonly<Node>): number | undefined {
   const controls = ["control-plane", "master"].some((role) =>
     metadata?.labels?.[`node-role.kubernetes.io/${role}`] !== undefined
@@ -27,8 +27,8 @@ export function trafficWeight({ metadata, status }: Readonly<Node>): number | un
 }
 
 /**
- * Writes hints into the ready endpoints. Returns why there are none although the annotation asks for them.
- * @param nodes needed only where {@linkcode wantsTopologyHints}
+ * Adds hints to the ready endpoints. Returns the reason if topology hints were requested but cannot be assigned.
+ * @param nodes needed only if {@linkcode wantsTopologyHints} is true
  */
 export function addHints(
   service: Readonly<Service>,
@@ -49,7 +49,7 @@ export function addHints(
   return undefined;
 }
 
-/** Each zone's part of all CPUs, by name; none when some node does not say. */
+/** Returns each zone's share of all CPU, sorted by zone. Empty if a node lacks a zone or allocatable CPU. */
 function zoneShares(nodes: readonly Readonly<Node>[]): [string, number][] {
   const weights = new Map<string, number>();
   let total = 0;
@@ -64,7 +64,7 @@ function zoneShares(nodes: readonly Readonly<Node>[]): [string, number][] {
   return [...weights].sort(([a], [b]) => compareStrings(a, b)).map(([zone, weight]) => [zone, weight / total]);
 }
 
-/** Every endpoint serves its own zone, but that zones with too many lend some to those with too few. */
+/** Hints each endpoint for its own zone, then reassigns some from zones with a surplus to zones with a deficit. */
 function spread(endpoints: readonly Endpoint[], shares: readonly [string, number][]): string | undefined {
   if (shares.length < 2) {
     return "Insufficient Node information: allocatable CPU or zone not specified on one or more nodes";

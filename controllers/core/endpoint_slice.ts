@@ -15,26 +15,26 @@ export const headlessLabel = "service.kubernetes.io/headless";
 
 export interface EndpointSliceView {
   readonly service: Readonly<Service>;
-  /** Pods of the namespace that the Service's selector picks. */
+  /** The pods that the Service selects. */
   readonly pods: readonly Readonly<Pod>[];
   /** Slices of the Service that this controller manages. */
   readonly slices: readonly Readonly<EndpointSlice>[];
-  /** `topology.kubernetes.io/zone` of nodes that have it. */
+  /** The `topology.kubernetes.io/zone` label by node name. */
   readonly zones: ReadonlyMap<string, string>;
   /** All nodes, for a Service that is annotated for topology-aware routing. */
   readonly nodes?: readonly Readonly<Node>[];
   readonly triggerTime?: string | undefined;
 }
 
-/** Endpoints that resolve the Service's ports alike: a named port may be another number in another pod. */
+/** Endpoints with the same resolved ports. A named port may have a different number in each pod. */
 interface Group {
   readonly ports: DiscoveryV1EndpointPort[];
   readonly endpoints: Map<string, Endpoint>;
 }
 
 /**
- * Slices that hold every pod behind the Service. An endpoint stays in the slice it is in, so that a change of one pod
- * rewrites one slice; slices never hold more than the bound; a Service without endpoints keeps one empty slice.
+ * Syncs a Service's EndpointSlices. Endpoints stay in their slice, so that a pod change rewrites only one. Slices are
+ * limited in size, and a Service without endpoints keeps one empty slice.
  */
 export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
   const { service, pods, slices, zones } = view;
@@ -68,18 +68,18 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
     .flatMap(([key, group]) => place(group, byPorts.get(key) ?? [], unused));
   if (contents.length === 0) contents.push({ ports: [], endpoints: [] });
   for (const content of contents) {
-    // Rewriting a slice that would go is one write instead of two, and leaves no moment without its endpoints.
+    // Reuse a slice that would be deleted. That saves a write and leaves no gap in the endpoints.
     const slice = content.slice ?? takeSpare(unused, addressTypeOf(service));
     if (slice !== undefined) actions.push(...update(view, slice, content));
-    // The garbage collector would remove it again.
+    // Create no slice for a Service that is being deleted, because the garbage collector would remove it.
     else if (service.metadata?.deletionTimestamp === undefined) actions.push(create(view, content));
   }
   if (unused.length > 0) actions.push({ kind: "delete", info: endpointSlices, objects: unused });
-  if (actions.length > 0 && wantsTopologyHints(service)) actions.push(...hintNews(view, unhinted));
+  if (actions.length > 0 && wantsTopologyHints(service)) actions.push(...hintEvents(view, unhinted));
   return decide(actions);
 }
 
-function hintNews({ service, slices }: EndpointSliceView, unhinted: string | undefined): Action[] {
+function hintEvents({ service, slices }: EndpointSliceView, unhinted: string | undefined): Action[] {
   const say = eventsFor(services, service);
   const message = `${unhinted ?? "Topology Aware Hints has been enabled"}, addressType: ${addressTypeOf(service)}`;
   if (unhinted !== undefined) {
@@ -89,7 +89,7 @@ function hintNews({ service, slices }: EndpointSliceView, unhinted: string | und
   return had ? [] : [{ kind: "announce", event: say("Normal", "TopologyAwareHintsEnabled", message) }];
 }
 
-/** Takes a slice of this address type, which cannot be changed, out of `unused`. */
+/** Removes and returns an unused slice with this address type, which is immutable. */
 export function takeSpare(unused: Readonly<EndpointSlice>[], addressType: string): Readonly<EndpointSlice> | undefined {
   const at = unused.findIndex((slice) => slice.addressType === addressType);
   return at < 0 ? undefined : unused.splice(at, 1)[0];
@@ -97,13 +97,13 @@ export function takeSpare(unused: Readonly<EndpointSlice>[], addressType: string
 
 /** The desired content of an EndpointSlice. */
 interface Content {
-  /** Absent where none is there for it yet. */
+  /** The existing slice to update, if any. */
   readonly slice?: Readonly<EndpointSlice>;
   readonly ports: DiscoveryV1EndpointPort[];
   readonly endpoints: Endpoint[];
 }
 
-/** Spreads a group's endpoints over slices. Those that are left empty go to `unused`. */
+/** Distributes a group's endpoints over slices. Slices that end up empty are added to `unused`. */
 function place(group: Group, slices: readonly Readonly<EndpointSlice>[], unused: Readonly<EndpointSlice>[]): Content[] {
   const { ports } = group;
   const left = new Map(group.endpoints);
@@ -201,13 +201,13 @@ function endpointOf(service: Readonly<Service>, pod: Readonly<Pod>, zones: Reado
   };
 }
 
-/** The Service's ports as this pod has them; a named port that it lacks is left out. */
+/** Resolves the Service's ports for one pod, omitting named ports that the pod lacks. */
 export function portsOf(service: Readonly<Service>, pod: Readonly<Pod>): DiscoveryV1EndpointPort[] {
   const ports: DiscoveryV1EndpointPort[] = [];
   for (const each of service.spec?.ports ?? []) {
     const protocol = each.protocol ?? "TCP";
     const target = each.targetPort ?? each.port;
-    // 0 and "" stand for "the same as the port".
+    // A targetPort of 0 or "" defaults to the Service port.
     const port = typeof target === "number"
       ? target || each.port
       : target === ""
@@ -224,7 +224,7 @@ export function portsOf(service: Readonly<Service>, pod: Readonly<Pod>): Discove
   return ports;
 }
 
-/** Fields in one order, so that two equal lists of ports have equal texts. */
+/** Normalizes the field order, so that equal port lists serialize identically. */
 function orderedPort(port: DiscoveryV1EndpointPort): DiscoveryV1EndpointPort {
   return {
     name: port.name ?? "",

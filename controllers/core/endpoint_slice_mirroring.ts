@@ -17,32 +17,31 @@ import { triggerTimeAnnotation } from "./trigger_time.ts";
 
 export const mirroredBy = "endpointslicemirroring-controller.k8s.io";
 const skipLabel = "endpointslice.kubernetes.io/skip-mirror";
-/** An Endpoints object that a leader is elected by is nobody's backend. */
+/** Marks an Endpoints object that is used for leader election, which is not mirrored. */
 const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader";
-/** Said of the Endpoints alone. */
+/** The annotations that are not copied from the Endpoints to its slices. */
 const notCopied: ReadonlySet<string> = new Set([
   triggerTimeAnnotation,
   "kubectl.kubernetes.io/last-applied-configuration",
 ]);
 
 export interface MirroringView {
-  /** Undefined when it is gone. */
+  /** The Endpoints object, or undefined if it was deleted. */
   readonly endpoints: Readonly<Endpoints> | undefined;
   /** The Service of the same name. */
   readonly service: Readonly<Service> | undefined;
-  /** Slices of that name that this controller manages. */
+  /** The mirrored slices of that Service. */
   readonly slices: readonly Readonly<EndpointSlice>[];
 }
 
-interface Wanted {
+interface DesiredSlice {
   readonly addressType: "IPv4" | "IPv6";
   readonly ports: DiscoveryV1EndpointPort[];
   readonly endpoints: Endpoint[];
 }
 
 /**
- * Slices that say what somebody wrote into an Endpoints object by hand, for a Service without a selector: those who read
- * slices alone, the proxies, would not know it otherwise.
+ * Mirrors the user-managed Endpoints of a selectorless Service to EndpointSlices, because proxies read only slices.
  * @see KEP-752; kubernetes pkg/controller/endpointslicemirroring
  */
 export function reconcileMirroring({ endpoints, service, slices }: MirroringView): Decision {
@@ -73,9 +72,9 @@ function isMirrored({ metadata }: Readonly<Endpoints>, service: Readonly<Service
   return metadata?.annotations?.[leaderAnnotation] === undefined;
 }
 
-/** One slice for each list of ports and family of addresses. */
-function wantedSlices({ subsets = [] }: Readonly<Endpoints>): Wanted[] {
-  const found = new Map<string, { readonly wanted: Wanted; readonly seen: Set<string> }>();
+/** Returns one slice for each combination of port list and address family. */
+function wantedSlices({ subsets = [] }: Readonly<Endpoints>): DesiredSlice[] {
+  const found = new Map<string, { readonly wanted: DesiredSlice; readonly seen: Set<string> }>();
   for (const subset of subsets) {
     const ports = portsOf(subset);
     for (const { address, ready } of addressesOf(subset)) {
@@ -125,7 +124,7 @@ function annotationsOf({ metadata }: Readonly<Endpoints>): Record<string, string
   return Object.fromEntries(Object.entries(metadata?.annotations ?? {}).filter(([name]) => !notCopied.has(name)));
 }
 
-function create(endpoints: Readonly<Endpoints>, { addressType, ports, endpoints: list }: Wanted): Action {
+function create(endpoints: Readonly<Endpoints>, { addressType, ports, endpoints: list }: DesiredSlice): Action {
   const { name = "", namespace } = endpoints.metadata ?? {};
   const annotations = annotationsOf(endpoints);
   const object: EndpointSlice = {
@@ -143,8 +142,8 @@ function create(endpoints: Readonly<Endpoints>, { addressType, ports, endpoints:
   return { kind: "create", info: endpointSlices, object };
 }
 
-/** Null when the slice says it already. */
-function update(endpoints: Readonly<Endpoints>, slice: Readonly<EndpointSlice>, wanted: Wanted): Action | null {
+/** Returns a patch for the slice, or null if it is up to date. */
+function update(endpoints: Readonly<Endpoints>, slice: Readonly<EndpointSlice>, wanted: DesiredSlice): Action | null {
   const labels = labelsOf(endpoints);
   const annotations = annotationsOf(endpoints);
   const { labels: oldLabels = {}, annotations: oldAnnotations = {} } = slice.metadata ?? {};
@@ -152,7 +151,7 @@ function update(endpoints: Readonly<Endpoints>, slice: Readonly<EndpointSlice>, 
     equalJson(slice.endpoints ?? [], wanted.endpoints) && equalJson(slice.ports ?? [], wanted.ports);
   if (same) return null;
   const patch = {
-    // Upstream writes a new object under the old name.
+    // Clear generateName, as upstream does by writing a new object under the old name.
     metadata: {
       generateName: null,
       labels: replaced(oldLabels, labels),
@@ -164,7 +163,7 @@ function update(endpoints: Readonly<Endpoints>, slice: Readonly<EndpointSlice>, 
   return { kind: "patch", info: endpointSlices, object: slice, patch };
 }
 
-/** A merge patch from one map to another. */
+/** Returns the merge patch that turns `old` into `next`. */
 function replaced(old: Readonly<Record<string, string>>, next: Readonly<Record<string, string>>) {
   const gone = Object.keys(old).filter((key) => !(key in next)).map((key) => [key, null]);
   return { ...Object.fromEntries(gone), ...next };

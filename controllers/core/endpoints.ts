@@ -19,21 +19,20 @@ const managedByUs = "endpoint-controller";
 const overCapacity = "endpoints.kubernetes.io/over-capacity";
 
 export interface EndpointsView {
-  /** Undefined when it is gone. */
+  /** The Service, or undefined if it was deleted. */
   readonly service: Readonly<Service> | undefined;
-  /** Pods of the namespace that the Service's selector picks. */
+  /** The pods that the Service selects. */
   readonly pods: readonly Readonly<Pod>[];
-  /** The object of the Service's name. */
+  /** The existing Endpoints object with the Service's name. */
   readonly current: Readonly<Endpoints> | undefined;
-  /** `current` was there when the Service was deleted: it goes too, whoever wrote it. */
+  /** `current` existed when the Service was deleted, so it is deleted too, even if a user created it. */
   readonly isLeft?: boolean;
   readonly triggerTime?: string | undefined;
 }
 
 /**
- * The Endpoints object of a Service, for those who still read the old kind: the pods behind it in one object, those that
- * are ready apart from those that are not. It goes with its Service. What the users of a Service without a selector
- * wrote is not changed.
+ * Syncs a Service's legacy Endpoints object, which lists ready and unready pods separately, and deletes it with the
+ * Service. The Endpoints of a Service without a selector are not modified.
  */
 export function reconcileEndpoints(view: EndpointsView): Decision {
   const { service, current, triggerTime } = view;
@@ -90,7 +89,7 @@ interface Member {
   readonly isReady: boolean;
 }
 
-/** Ports that the same pods serve share a subset: a named port may be another number in another pod, or missing. */
+/** Groups ports that the same pods serve into subsets. A named port may differ or be missing between pods. */
 function subsetsOf(service: Readonly<Service>, pods: readonly Readonly<Pod>[]): EndpointSubset[] {
   const everyone = service.spec?.publishNotReadyAddresses === true;
   const byPort = new Map<string, { readonly ports: CoreV1EndpointPort[]; readonly members: Member[] }>();
@@ -126,7 +125,7 @@ function subsetsOf(service: Readonly<Service>, pods: readonly Readonly<Pod>[]): 
   });
 }
 
-/** A Service's only port may have no name; then there is none here, where a slice has an empty one. */
+/** Converts a slice port to an Endpoints port, which omits an empty name. */
 function oldPort({ name, port, protocol, appProtocol }: ReturnType<typeof portsOf>[number]): CoreV1EndpointPort {
   return {
     ...(name === undefined || name === "" ? {} : { name }),
@@ -141,7 +140,7 @@ function byAddress(a: EndpointAddress, b: EndpointAddress): number {
   return key(a) < key(b) ? -1 : key(a) > key(b) ? 1 : 0;
 }
 
-/** At most {@linkcode endpointAddresses} addresses; the ready ones have precedence. */
+/** Truncates the subsets to {@linkcode endpointAddresses} addresses, preferring ready ones. */
 function bounded(subsets: readonly EndpointSubset[]): { subsets: EndpointSubset[]; truncated: boolean } {
   let addressesLeft = endpointAddresses;
   let truncated = false;

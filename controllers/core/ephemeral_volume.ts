@@ -5,7 +5,7 @@ import { claimNameOf } from "../../api/volume_binding.ts";
 import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 
-/** The claims of a pod's generic ephemeral volumes: made for it, and gone with it. @param existing by name */
+/** Creates the pod-owned claims for a pod's generic ephemeral volumes. @param existing looks up a claim by name */
 export function reconcileEphemeralVolumes(
   pod: Readonly<Pod>,
   existing: (name: string) => Readonly<PersistentVolumeClaim> | undefined,

@@ -6,9 +6,8 @@ export const foregroundFinalizer = "foregroundDeletion";
 export const orphanFinalizer = "orphan";
 
 /**
- * The state of an owner. `solid` exists; `waiting` exists but waits for its dependents to go (foreground); `absent` was
- * looked up live and is not there, or another object has its name; `unresolvable` cannot be looked up, because its kind
- * is not served, or it is namespaced while the dependent is not.
+ * The state of an owner. `solid`: it exists. `waiting`: it is in foreground deletion. `absent`: a live lookup found
+ * nothing or a different UID. `unresolvable`: its kind is not served, or it is namespaced and the dependent is not.
  */
 export type OwnerState = "solid" | "waiting" | "absent" | "unresolvable";
 
@@ -20,7 +19,7 @@ export interface Dependent {
 export interface GarbageView {
   readonly info: ResourceInfo;
   readonly object: Readonly<KubeObject>;
-  /** In the order of `metadata.ownerReferences`. */
+  /** The owners, in the order of `metadata.ownerReferences`. */
   readonly owners: readonly { readonly reference: OwnerReference; readonly state: OwnerState }[];
   /** The objects that name this one as an owner. */
   readonly dependents: readonly Dependent[];
@@ -38,14 +37,13 @@ export function reconcileGarbage(view: GarbageView): Decision {
   if (owners.length === 0) return decide([]);
   const has = (state: OwnerState) => owners.some((owner) => owner.state === state);
   if (has("solid") || has("unresolvable")) {
-    // Someone still wants it: only the references that no longer hold are dropped.
+    // The object still has an owner, so only remove the dangling references.
     const kept = owners.filter(({ state }) => state === "solid" || state === "unresolvable");
     if (kept.length === owners.length) return decide([]);
     return decide([setOwners(info, object, kept.map((owner) => owner.reference))]);
   }
   if (has("waiting") && dependents.length > 0) {
-    // A cycle of foreground deletions would wait for itself: a dependent that is deleted in the foreground already must
-    // not block this object.
+    // If a dependent is already in foreground deletion, there may be a cycle. Unblock the owners to avoid a deadlock.
     const circular = dependents.some(({ object: each }) =>
       each.metadata?.deletionTimestamp !== undefined &&
       (each.metadata.finalizers ?? []).includes(foregroundFinalizer)
@@ -63,17 +61,17 @@ export function reconcileGarbage(view: GarbageView): Decision {
   return decide([remove(info, object, policy)]);
 }
 
-/** Takes the object out of its dependents' owners, then lets it go. */
+/** Removes the object from its dependents' owner references, and then removes the orphan finalizer. */
 function orphan({ info, object, dependents }: GarbageView): Decision {
   const uid = object.metadata?.uid;
   const actions = dependents.map(({ info: kind, object: each }) =>
     setOwners(kind, each, (each.metadata?.ownerReferences ?? []).filter((reference) => reference.uid !== uid))
   );
-  // The finalizer goes in a later turn, when no dependent refers to it any more.
+  // The finalizer is removed in a later sync, once no dependent refers to the object.
   return decide(actions.length > 0 ? actions : [dropFinalizer(info, object, orphanFinalizer)]);
 }
 
-/** Deletes the dependents that block the object; when none is left, lets it go. */
+/** Removes the foreground finalizer once no blocking dependent remains. */
 function foreground({ info, object, dependents }: GarbageView): Decision {
   const uid = object.metadata?.uid;
   const blocking = dependents.filter(({ object: each }) =>
@@ -99,6 +97,6 @@ function remove(
   object: Readonly<KubeObject>,
   propagationPolicy: "Foreground" | "Background" | "Orphan",
 ): Action {
-  // The owners are part of the decision, hence the resourceVersion as precondition and not the uid alone.
+  // The decision depends on the owner references, so require the same resourceVersion and not only the UID.
   return { kind: "delete", info, objects: [object], propagationPolicy, sameVersion: true };
 }

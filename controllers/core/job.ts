@@ -24,13 +24,13 @@ const ownManager = "kubernetes.io/job-controller";
 
 export interface JobView {
   readonly job: Readonly<Job>;
-  /** Pods of the namespace that it controls, and those that nothing controls. */
+  /** The namespace's pods that the Job controls or that have no controller. */
   readonly pods: readonly Readonly<Pod>[];
-  /** As the last decision returned it, if that was carried out. */
+  /** The back-off record from the last decision that was applied. */
   readonly backoff: BackoffRecord;
-  /** Pods that may be created or deleted at once. */
+  /** The maximum number of pods to create or delete per sync. */
   readonly burst: number;
-  /** Pods that the status may list as not counted yet. */
+  /** The maximum number of pods in `status.uncountedTerminatedPods`. */
   readonly uncountedMax: number;
   readonly rebase?: Rebase;
 }
@@ -40,9 +40,10 @@ export interface JobDecision extends Decision {
 }
 
 /**
- * One step of a Job. What is in the status is written before a pod is let go, and a pod is let go before it is counted:
- * whatever happens between two steps, the next leader finds each pod listed, held, or counted, and never two of them
- * that could be taken for two pods. @see KEP-2307 @param now ms since the epoch
+ * Plans one step of a Job. A finished pod is listed in the status, then loses its finalizer, and only then is counted,
+ * so that it is counted exactly once even if the leader changes between steps.
+ * @see KEP-2307
+ * @param now ms since the epoch
  */
 export function reconcileJob(view: JobView, now: number): JobDecision {
   const { job, backoff } = view;
@@ -65,9 +66,9 @@ export function reconcileJob(view: JobView, now: number): JobDecision {
 
   const changed = !equalJson(status, job.status ?? {});
   const update: Action[] = changed ? [{ kind: "updateStatus", info: jobs, object: { ...job, status } as Job }] : [];
-  // A pod is let go only once the status that lists it is stored: the first failure ends the step.
+  // Remove finalizers only after the status that lists the pods is stored. A failed action aborts the rest.
   const actions = [...claims, ...update, ...events, ...account.releases, ...plan.actions];
-  // Once the outcome is decided the deadline changes nothing: the end of the last pod wakes the Job.
+  // Once the outcome is decided, the deadline is irrelevant: the last pod's termination requeues the Job.
   const wait = sooner(
     plan.waitMs,
     plan.target === undefined ? deadlineLeft({ ...job, status }, now, view.rebase) : undefined,
@@ -79,7 +80,7 @@ interface Plan {
   readonly target: JobCondition | undefined;
   readonly actions: readonly Action[];
   readonly waitMs?: number;
-  /** Whether it was looked at which pods there should be: only then is the Job suspended or resumed. */
+  /** Whether the active pods were managed in this sync. Only then may the Suspended condition change. */
   readonly managed: boolean;
 }
 
@@ -88,7 +89,7 @@ function planOf(view: JobView, seen: Observation, record: BackoffRecord, now: nu
   const target = targetOf(job, seen, now, rebase);
   if (target !== undefined) {
     if (seen.active.length === 0) return { target, actions: [], managed: false };
-    // Pods that are stopped because the Job has succeeded are no failures.
+    // Pods that are stopped because the Job has succeeded do not count as failures.
     const succeeded = target.type === "SuccessCriteriaMet";
     const actions = succeeded ? removeUncounted(job, seen.active) : [podDeletion(jobs, job, seen.active)];
     return { target, actions, managed: false };
@@ -166,7 +167,7 @@ function indexTexts(job: Readonly<Job>, indexes: NonNullable<Observation["indexe
   };
 }
 
-/** Whether nobody will ever count this pod: its Job is gone, over, or another's. */
+/** Returns whether a pod will never be counted, because its Job is deleted, finished or recreated. */
 export function isStray(job: Readonly<Job> | undefined, ownerUid: string | undefined): boolean {
   return job === undefined || job.metadata?.uid !== ownerUid || isJobFinished(job);
 }

@@ -1,4 +1,4 @@
-/** Counting each finished pod once. */
+/** The bookkeeping that counts each finished pod exactly once. */
 import type { Job, JobCondition, Pod, UncountedTerminatedPods } from "../../api/gen/types.ts";
 import { isPodTerminal } from "../../api/pods.ts";
 import type { Action } from "./action.ts";
@@ -8,19 +8,19 @@ import { hasValidIndex, isTracked, type Observation } from "./job_observation.ts
 import { release } from "./job_pods.ts";
 
 export interface Account {
-  /** Counted for good. Indexed Jobs count successes by index instead. */
+  /** The final counts. Indexed Jobs count successes by index instead. */
   readonly succeeded: number;
   readonly failed: number;
   readonly uncounted: UncountedTerminatedPods;
-  /** Pods to let go once the status is stored. */
+  /** The finalizer removals to apply after the status is stored. */
   readonly releases: readonly Action[];
-  /** Nothing is left to count. */
+  /** True if no pod remains to be counted. */
   readonly isSettled: boolean;
 }
 
 /**
- * A finished pod goes through three states, each stored before the next: held by the finalizer; held and listed by uid;
- * listed and no longer held. What is listed and not held is counted and struck off in one write.
+ * Advances finished pods through three persisted states: with finalizer; with finalizer and listed as uncounted; listed
+ * without finalizer. A pod in the last state is counted and unlisted in one write.
  */
 export function settle(
   job: Readonly<Job>,
@@ -39,7 +39,7 @@ export function settle(
   const releases: Action[] = [];
   let waiting = 0;
   for (const pod of seen.pods) {
-    if (!isTracked(pod) || !isOver(job, seen, pod, target)) continue;
+    if (!isTracked(pod) || !isOutcomeFinal(job, seen, pod, target)) continue;
     const uid = pod.metadata?.uid ?? "";
     const list = listFor(job, seen, pod, target);
     if (list !== null && !succeeded.includes(uid) && !failed.includes(uid)) {
@@ -62,15 +62,15 @@ export function settle(
   };
 }
 
-/** Whether the pod has nothing more to tell. */
-function isOver(
+/** Returns whether the pod's outcome is final, so that it can be counted. */
+function isOutcomeFinal(
   job: Readonly<Job>,
   { indexes }: Observation,
   pod: Readonly<Pod>,
   target: JobCondition | undefined,
 ): boolean {
   if (pod.status?.phase === "Succeeded" || job.metadata?.deletionTimestamp !== undefined) return true;
-  // A Job that ends asks every pod to go, and does not wait for those that have been asked.
+  // A finishing Job deletes all its pods and does not wait for them to terminate.
   if (target !== undefined && (isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined)) return true;
   if (!hasFailed(job, pod)) return false;
   const delayed = indexes?.delayed.get(completionIndexOf(pod) ?? -1);
@@ -86,6 +86,6 @@ function listFor(
   if (pod.status?.phase === "Succeeded") return indexes === null ? "succeeded" : null;
   if (indexes !== null && !hasValidIndex(pod, indexes)) return null;
   const failed = hasFailed(job, pod) || target?.type === "FailureTarget";
-  const isAsked = isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined;
-  return failed && isAsked && judge(job, pod).action !== "Ignore" ? "failed" : null;
+  const isEndingOrEnded = isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined;
+  return failed && isEndingOrEnded && judge(job, pod).action !== "Ignore" ? "failed" : null;
 }

@@ -1,4 +1,4 @@
-/** How a Job's pods fail: what the failure policy says of it, and how long to wait before the next one. */
+/** Applies a Job's pod failure policy and computes the back-off before a failed pod is replaced. */
 import type { Job, Pod, PodFailurePolicyRule } from "../../api/gen/types.ts";
 import { podCondition } from "../../api/pods.ts";
 import { isFromTheFuture, parseTime, type Rebase, unstepped } from "../../api/time.ts";
@@ -8,16 +8,16 @@ import { failureCountKey, ignoredFailureCountKey } from "./job_indexes.ts";
 /** The maximum is upstream's constant, although its documentation still says six minutes. */
 const backoff = { initialMs: 10_000, maxMs: 600_000 };
 
-/** Pods that failed since one last succeeded. Kept in memory: a new leader begins anew, as upstream's does. */
+/** The failures since the last success. As upstream, this is kept in memory and resets with a new leader. */
 export interface BackoffRecord {
   readonly failures: number;
-  /** ms since the epoch */
+  /** The time of the last failure, in ms since the epoch. */
   readonly lastFailureMs: number;
 }
 
 export const noFailures: BackoffRecord = { failures: 0, lastFailureMs: 0 };
 
-/** The record after pods have finished that were not seen before. */
+/** Updates the record with newly finished pods. */
 export function recordFinished(
   record: BackoffRecord,
   succeeded: readonly Readonly<Pod>[],
@@ -34,7 +34,7 @@ export function recordFinished(
   return { failures: before.failures + after.length, lastFailureMs };
 }
 
-/** Milliseconds to wait before a failed pod is replaced: 10 s, doubled with each failure. @param now ms since the epoch */
+/** Returns the remaining back-off in ms. It starts at 10 s and doubles per failure. @param now ms since the epoch */
 export function backoffLeft(
   { failures, lastFailureMs }: BackoffRecord,
   now: number,
@@ -44,7 +44,9 @@ export function backoffLeft(
   return Math.max(0, rebase(lastFailureMs) + backoffMs(backoff, failures - 1) - now);
 }
 
-/** When the last container ended; else when the pod ceased to be ready or was deleted; ms since the epoch. */
+/**
+ * Returns when the pod's last container ended, or else when it became unready or was deleted, in ms since the epoch.
+ */
 export function finishedAt(pod: Readonly<Pod>): number {
   const ends = (pod.status?.containerStatuses ?? []).map((each) => each.state?.terminated?.finishedAt);
   const times = ends.map((text) => parseTime(text ?? "")).filter((time) => time !== undefined);
@@ -57,12 +59,12 @@ export function finishedAt(pod: Readonly<Pod>): number {
   return parseTime(pod.metadata?.creationTimestamp ?? "") ?? 0;
 }
 
-/** A pod is replaced only when it has failed for good, not as soon as it is being deleted. */
+/** Returns whether the Job replaces a pod only once it is Failed, and not while it is terminating. */
 export function replacesOnlyFailed({ spec }: Readonly<Job>): boolean {
   return spec?.podReplacementPolicy === "Failed" || spec?.podFailurePolicy !== undefined;
 }
 
-/** A pod on its way out that has not succeeded has failed, unless the Job waits for it to be over. */
+/** Returns whether a pod counts as failed. A terminating pod does, unless the Job waits for the Failed phase. */
 export function hasFailed(job: Readonly<Job>, pod: Readonly<Pod>): boolean {
   if (pod.status?.phase === "Failed") return true;
   return !replacesOnlyFailed(job) && pod.metadata?.deletionTimestamp !== undefined &&
@@ -71,7 +73,7 @@ export function hasFailed(job: Readonly<Job>, pod: Readonly<Pod>): boolean {
 
 export interface Judgement {
   readonly action: "Ignore" | "Count" | "FailJob" | "FailIndex";
-  /** Why the Job fails. */
+  /** The message to report if the Job fails. */
   readonly message: string;
 }
 
@@ -113,13 +115,13 @@ function matchCondition({ onExitCodes, onPodConditions }: PodFailurePolicyRule, 
   return found === undefined ? undefined : { before: "Pod ", after: `has condition ${found.type}` };
 }
 
-/** Failures of the pod's index before it. */
+/** Returns the earlier failure counts of the pod's index, from its annotations. */
 export function failuresBefore({ metadata }: Readonly<Pod>): { readonly counted: number; readonly ignored: number } {
   const read = (key: string) => Number.parseInt(metadata?.annotations?.[key] ?? "0", 10) || 0;
   return { counted: read(failureCountKey), ignored: read(ignoredFailureCountKey) };
 }
 
-/** Whether its index has failed for good with this pod. */
+/** Returns whether this pod's failure fails its index permanently. */
 export function failsIndex(job: Readonly<Job>, pod: Readonly<Pod>): boolean {
   if (!hasFailed(job, pod)) return false;
   const { action } = judge(job, pod);

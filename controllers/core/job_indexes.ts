@@ -1,8 +1,8 @@
-/** Completion indexes of an Indexed Job, and how its status spells sets of them. */
+/** Handles the completion indexes of Indexed Jobs and their text format in the status. */
 import type { Pod } from "../../api/gen/types.ts";
 
 const completionIndexKey = "batch.kubernetes.io/job-completion-index";
-/** Failures of an index so far, on its latest pod: those that count, and those that the failure policy ignored. */
+/** Pod annotations with the index's earlier failures: those counted, and those that the failure policy ignored. */
 export const failureCountKey = "batch.kubernetes.io/job-index-failure-count";
 export const ignoredFailureCountKey = "batch.kubernetes.io/job-index-ignored-failure-count";
 
@@ -10,13 +10,13 @@ const completionIndexEnv = "JOB_COMPLETION_INDEX";
 /** The longest prefix of a generated name, before the five random characters. */
 const generateNameMax = 58;
 
-/** The pod's index; undefined when it has none that makes sense. */
+/** Returns the pod's completion index, or undefined if it is missing or invalid. */
 export function completionIndexOf(pod: Readonly<Pod>): number | undefined {
   const text = pod.metadata?.annotations?.[completionIndexKey] ?? "";
   return /^\d+$/.test(text) ? Number(text) : undefined;
 }
 
-/** Reads `0-2,5`; indexes from `completions` on, which a Job that shrank may still list, are left out. */
+/** Parses a list such as `0-2,5`. Indexes at or above `completions`, left from scaling down, are dropped. */
 export function parseIndexes(text: string | undefined, completions: number): Set<number> {
   const indexes = new Set<number>();
   for (const part of (text ?? "").split(",")) {
@@ -28,7 +28,7 @@ export function parseIndexes(text: string | undefined, completions: number): Set
   return indexes;
 }
 
-/** Two neighbours are listed, three or more are a range: `0,1,4-6`. */
+/** Formats indexes as in `0,1,4-6`: only runs of three or more become ranges. */
 export function formatIndexes(indexes: ReadonlySet<number>): string {
   const sorted = [...indexes].sort((a, b) => a - b);
   const parts: string[] = [];
@@ -51,7 +51,7 @@ export function firstPending(taken: readonly ReadonlySet<number>[], count: numbe
   return pending;
 }
 
-/** Gives a pod its index: in annotation, label, name, host name, and the environment of every container. */
+/** Adds the index to a pod's annotations, labels, name, hostname and container environments. */
 export function withIndex(pod: Pod, jobName: string, index: number, counts: Readonly<Record<string, string>>): Pod {
   const suffix = `-${index}-`;
   const env = {

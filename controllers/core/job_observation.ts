@@ -7,7 +7,7 @@ import { completionIndexOf, parseIndexes } from "./job_indexes.ts";
 
 export const trackingFinalizer = "batch.kubernetes.io/job-tracking";
 
-/** Whether the pod has yet to be counted, or its count to be made final. */
+/** Returns whether the pod still has the tracking finalizer, which means that it is not counted yet. */
 export function isTracked(pod: Readonly<Pod>): boolean {
   return pod.metadata?.finalizers?.includes(trackingFinalizer) === true;
 }
@@ -15,9 +15,9 @@ export function isTracked(pod: Readonly<Pod>): boolean {
 export interface IndexView {
   readonly completions: number;
   readonly succeeded: ReadonlySet<number>;
-  /** Indexes that failed for good. */
+  /** The indexes that failed permanently. */
   readonly failed: ReadonlySet<number>;
-  /** The latest failed pod of an index that is to be tried again: held until its successor carries on its count. */
+  /** The last failed pod of each index to retry. It keeps its finalizer until a new pod inherits its failure count. */
   readonly delayed: ReadonlyMap<number, Readonly<Pod>>;
 }
 
@@ -26,7 +26,7 @@ export interface Observation {
   readonly active: readonly Readonly<Pod>[];
   readonly ready: number;
   readonly terminating: readonly Readonly<Pod>[];
-  /** Finished, and recorded nowhere yet. */
+  /** Finished pods that the status does not record yet. */
   readonly newSucceeded: readonly Readonly<Pod>[];
   readonly newFailed: readonly Readonly<Pod>[];
   readonly succeeded: number;
@@ -77,7 +77,7 @@ function observeIndexes(job: Readonly<Job>, pods: readonly Readonly<Pod>[]): Ind
   if (spec?.backoffLimitPerIndex !== undefined) {
     for (const pod of tracked) {
       const index = completionIndexOf(pod) ?? 0;
-      // The pods of a Job that ends are removed, which fails no index.
+      // Deleting the pods of a finishing Job does not fail their indexes.
       if (!isEnding && failsIndex(job, pod) && !succeeded.has(index)) failed.add(index);
       const known = latest.get(index);
       if (known === undefined || attempts(known) < attempts(pod)) latest.set(index, pod);
@@ -118,8 +118,8 @@ export function newCondition(
 }
 
 /**
- * The condition that says how the Job will end, `FailureTarget` or `SuccessCriteriaMet`, as soon as that is certain; its
- * pods may still have to go. Completion by numbers is not among them: extra pods are first removed like any surplus.
+ * Returns the `FailureTarget` or `SuccessCriteriaMet` condition once the outcome is certain, even if pods still run.
+ * Reaching `completions` is not handled here, because surplus pods are removed first.
  */
 export function targetOf(
   job: Readonly<Job>,
@@ -153,17 +153,17 @@ export function targetOf(
   return newCondition("SuccessCriteriaMet", "SuccessPolicy", `Matched rules at index ${rule}`, now);
 }
 
-/** Milliseconds until the Job has been active for too long; undefined when it may be for ever, or is suspended. */
+/** Returns the ms left until activeDeadlineSeconds, or undefined if there is no deadline or the Job is suspended. */
 export function deadlineLeft(job: Readonly<Job>, now: number, rebase: Rebase = unstepped): number | undefined {
   const { spec, status } = job;
   const start = parseTime(status?.startTime ?? "");
   if (spec?.activeDeadlineSeconds === undefined || start === undefined) return undefined;
-  // A Job that is being resumed still has the start time from before; resuming it begins anew.
+  // A resuming Job still has its old start time, which is about to be reset.
   if (spec.suspend === true || jobCondition(job, "Suspended") !== undefined) return undefined;
   return rebase(start) + spec.activeDeadlineSeconds * 1000 - now;
 }
 
-/** Containers restarted in place count against the limit too. */
+/** Returns whether in-place container restarts have reached the backoff limit. */
 function restartsExceed({ spec }: Readonly<Job>, pods: readonly Readonly<Pod>[]): boolean {
   if (spec?.template.spec?.restartPolicy !== "OnFailure") return false;
   let restarts = 0;

@@ -18,11 +18,11 @@ import { type Rebase } from "../../api/time.ts";
 
 export interface PodChanges {
   readonly actions: Action[];
-  /** Milliseconds until a pod may be made whose predecessor failed. */
+  /** The back-off in ms before a failed pod may be replaced. */
   readonly waitMs?: number;
 }
 
-/** Brings the active pods to as many as there is work for. @param now ms since the epoch */
+/** Creates or deletes pods to reach the desired number of active pods. @param now ms since the epoch */
 export function managePods(
   job: Readonly<Job>,
   seen: Observation,
@@ -47,12 +47,12 @@ export function managePods(
 
 function wantedActive({ spec }: Readonly<Job>, { active, succeeded, indexes }: Observation): number {
   const parallelism = spec?.parallelism ?? 1;
-  // Without a number of completions, one success says that the work is done: who is left may end.
+  // Without `completions`, one success means that the work is done, so only let the running pods finish.
   if (spec?.completions === undefined) return succeeded > 0 ? Math.min(active.length, parallelism) : parallelism;
   return Math.max(0, Math.min(spec.completions - succeeded - (indexes?.failed.size ?? 0), parallelism));
 }
 
-/** First those whose index is nobody's or taken, then, of the others, the least advanced. */
+/** Picks the pods to delete: first those with an invalid or duplicate index, then those with the least progress. */
 function removable(seen: Observation, wanted: number, now: number): Readonly<Pod>[] {
   const { active, indexes } = seen;
   const atLeast = Math.max(0, active.length - wanted);
@@ -92,7 +92,7 @@ function createIndexed(
   return waits.size === 0 ? changes : { ...changes, waitMs: Math.min(...waits.values()) };
 }
 
-/** Returns the annotations that tell the next pod of an index how often its predecessors have failed. */
+/** Returns the annotations that carry an index's failure counts over to its next pod. */
 function failureCounts(job: Readonly<Job>, last: Readonly<Pod> | undefined): Record<string, string> {
   if (job.spec?.backoffLimitPerIndex === undefined) return {};
   if (last === undefined) return { [failureCountKey]: "0" };
@@ -115,12 +115,12 @@ function create(job: Readonly<Job>, objects: Pod[]): PodChanges {
   return { actions: [podCreation(jobs, job, objects)] };
 }
 
-/** Pods that are removed because they are not needed are no failures: they are let go before they are deleted. */
+/** Deletes surplus pods, removing their finalizers first so that they do not count as failures. */
 export function removeUncounted(job: Readonly<Job>, surplus: readonly Readonly<Pod>[]): Action[] {
   return [...surplus.filter(isTracked).map(release), podDeletion(jobs, job, surplus)];
 }
 
-/** Lets a pod go, on condition that it is what it was decided on: it may have finished meanwhile. */
+/** Removes the tracking finalizer. The patch is conditional, because the pod may have finished in the meantime. */
 export function release(pod: Readonly<Pod>): Action {
   const finalizers = (pod.metadata?.finalizers ?? []).filter((each) => each !== trackingFinalizer);
   return { kind: "patch", info: podsInfo, object: pod, patch: { metadata: { finalizers } } };

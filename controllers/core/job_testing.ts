@@ -1,4 +1,4 @@
-/** A Job, its pods, and what becomes of them: for tests of the Job controller's core. */
+/** Test helpers that simulate a Job and its pods. */
 import { BugError, invariant } from "../../base/assert.ts";
 import type { Job, JobSpec, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -59,7 +59,7 @@ export class JobWorld {
     );
   }
 
-  /** One turn of the controller. @param crashAfter actions carried out before it dies */
+  /** Runs one sync. @param crashAfter the number of actions to apply before the controller crashes */
   sync(crashAfter = Infinity): JobDecision {
     const decision = this.decide();
     for (const action of decision.actions.slice(0, crashAfter)) this.#apply(action);
@@ -67,7 +67,7 @@ export class JobWorld {
     return decision;
   }
 
-  /** Until nothing changes; what is deleted goes meanwhile. */
+  /** Syncs and removes deleted pods until nothing changes. */
   rest(): void {
     for (let round = 0; round < 50; round++) {
       this.collect();
@@ -97,7 +97,7 @@ export class JobWorld {
     this.#put({ ...pod, metadata: { ...pod.metadata, deletionTimestamp: formatTime(this.now) } });
   }
 
-  /** The kubelet's part: what is being deleted and held by nothing goes. */
+  /** Simulates the kubelet by removing terminating pods that have no finalizers. */
   collect(): void {
     for (const [name, pod] of this.pods) {
       if (pod.metadata?.deletionTimestamp !== undefined && (pod.metadata.finalizers ?? []).length === 0) {

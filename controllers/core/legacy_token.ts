@@ -4,12 +4,13 @@ import { secrets } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
 import type { Action } from "./action.ts";
 
-/** --legacy-service-account-token-clean-up-period */
+/** The default of --legacy-service-account-token-clean-up-period. */
 const periodMs = 365 * 86_400_000;
 
 /**
- * A token that was not used for a year is refused, and deleted after another (KEP-2799). Only for Secrets that their account
- * lists and no pod names. @param trackedSince a time from which on uses were recorded
+ * Invalidates a token that was unused for a year, and deletes it after another year (KEP-2799). Call it only for
+ * Secrets that their account lists and that no pod uses.
+ * @param trackedSince the time since which token use has been recorded
  */
 export function retireToken(secret: Readonly<Secret>, trackedSince: string, now: number): Action[] {
   const { creationTimestamp = "", deletionTimestamp, labels = {} } = secret.metadata ?? {};

@@ -10,13 +10,13 @@ export const loadBalancerFinalizer = "service.kubernetes.io/load-balancer-cleanu
 export interface LoadBalancerView {
   readonly service: Readonly<Service>;
   readonly range: CidrValue;
-  /** The Services whose status shows an address. Statuses are the only record of who has which. */
+  /** Returns the Services whose status has this address. Statuses are the only record of allocations. */
   holders(address: string): readonly Readonly<Service>[];
   /** Whether some Service names the address as its `loadBalancerIP`. */
   isAskedFor(address: string): boolean;
 }
 
-/** A Service with a `loadBalancerClass` is some other implementation's. */
+/** Returns whether the Service needs an address from us. A `loadBalancerClass` selects another implementation. */
 export function wantsLoadBalancer({ metadata, spec }: Readonly<Service>): boolean {
   return spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined &&
     metadata?.deletionTimestamp === undefined;
@@ -27,8 +27,8 @@ export function ingressAddresses(service: Readonly<Service>): string[] {
 }
 
 /**
- * One step towards an address of the range for a Service, or towards giving it back. Events are in the words of
- * upstream's service controller (k8s.io/cloud-provider).
+ * Plans one step of allocating or releasing a Service's address. Events match those of upstream's service controller
+ * (k8s.io/cloud-provider).
  */
 export function reconcileLoadBalancer(view: LoadBalancerView): Decision {
   const { service, range } = view;
@@ -36,7 +36,7 @@ export function reconcileLoadBalancer(view: LoadBalancerView): Decision {
   const points = service.status?.loadBalancer?.ingress ?? [];
   const current = ingressAddresses(service).find((address) => isHostOf(range, address));
   if (!wantsLoadBalancer(service)) return decide(release(service, current));
-  // Somebody else has answered, MetalLB for one: two that overwrite each other would serve nobody.
+  // Another implementation, such as MetalLB, has set an address. Leave it, or both would keep overwriting it.
   if (current === undefined && points.length > 0) return decide([]);
   const guard = setFinalizer(services, service, loadBalancerFinalizer, true);
   if (guard.length > 0) return decide(guard);
@@ -70,7 +70,7 @@ function release(service: Readonly<Service>, current: string | undefined): Actio
 
 function choose(view: LoadBalancerView, current: string | undefined): { address: string } | { refused: string } {
   const { service, range } = view;
-  /** Two can show one address when the answer to a write was lost: the older keeps it. */
+  /** A lost write response can leave two Services with the same address. The older one keeps it. */
   function isOurs(address: string): boolean {
     const [first = service] = view.holders(address).toSorted((a, b) =>
       byCreation(a, b) || compareStrings(a.metadata?.namespace ?? "", b.metadata?.namespace ?? "")

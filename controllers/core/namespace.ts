@@ -7,24 +7,27 @@ import { decide, type Decision } from "./action.ts";
 /** The result of a live listing of a Terminating namespace. */
 export interface NamespaceView {
   readonly namespace: Readonly<Namespace>;
-  /** Objects left, by `resource.group` (`pods.`, `deployments.apps`); none with 0. */
+  /** The number of remaining objects by `resource.group` (`pods.`, `deployments.apps`). Zeros are omitted. */
   readonly remaining: ReadonlyMap<string, number>;
-  /** Objects left by finalizer they carry. */
+  /** The number of remaining objects by finalizer. */
   readonly finalizers: ReadonlyMap<string, number>;
-  /** Failures of deletions. */
+  /** The errors from failed deletions. */
   readonly failures: readonly string[];
-  /** Group versions whose server does not tell what it has: there may be more. */
+  /** The group versions whose discovery failed, and which may therefore hold more objects. */
   readonly silent: readonly string[];
 }
 
-/** The finalizer in `spec.finalizers` that this controller answers for. */
+/** The entry in `spec.finalizers` that this controller removes. */
 export const namespaceFinalizer = "kubernetes";
 
-/** Conditions that say what the deletion waits for; `finalize` once nothing is left. @param now ms since the epoch */
+/**
+ * Sets the conditions that explain a pending deletion, or `finalize` once nothing remains. @param now ms since the
+ * epoch
+ */
 export function reconcileNamespace(view: NamespaceView, now: number): Decision & { readonly finalize: boolean } {
   const { namespace, remaining, finalizers, failures, silent } = view;
   const finalize = remaining.size === 0 && failures.length === 0 && silent.length === 0;
-  // Where other finalizers keep the namespace, its conditions must not go on naming content that is gone.
+  // If other finalizers keep the namespace, update its conditions so that they do not list deleted content.
   const stays = namespace.metadata?.finalizers?.length ||
     namespace.spec?.finalizers?.some((it) => it !== namespaceFinalizer);
   if (finalize && !stays) return { ...decide([]), finalize };

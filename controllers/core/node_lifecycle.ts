@@ -10,7 +10,7 @@ const unreachableTaint = "node.kubernetes.io/unreachable";
 export const notReadyTaint = "node.kubernetes.io/not-ready";
 export const outOfServiceTaint = "node.kubernetes.io/out-of-service";
 
-/** Taints that this controller sets and takes away, by the node condition that asks for them. */
+/** The taints that this controller manages, by the node condition that triggers them. */
 const pressureTaints: Readonly<Record<string, string>> = {
   MemoryPressure: "node.kubernetes.io/memory-pressure",
   DiskPressure: "node.kubernetes.io/disk-pressure",
@@ -19,26 +19,28 @@ const pressureTaints: Readonly<Record<string, string>> = {
 };
 const unschedulableTaint = "node.kubernetes.io/unschedulable";
 const managedKeys = new Set([unreachableTaint, notReadyTaint, unschedulableTaint, ...Object.values(pressureTaints)]);
-/** Conditions that a silent node no longer answers for. */
+/** The conditions that become Unknown when a node stops sending heartbeats. */
 const heartbeatConditions = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
 export interface NodeView {
   readonly node: Readonly<Node>;
   readonly pods: readonly Readonly<Pod>[];
-  /** Since the node's Lease or status last changed, by this process's own clock. */
+  /** The time since the node's Lease or status last changed, on this process's clock. */
   readonly silentForMs: number;
-  /** Since each NoExecute taint was first seen, by this process's own clock; by {@linkcode taintText}. */
+  /** The time since each NoExecute taint was first seen, on this process's clock, keyed by {@linkcode taintText}. */
   readonly taintedForMs: ReadonlyMap<string, number>;
-  /** No node at all is well: the fault is more likely here, so nothing is evicted for being on a lost node. */
+  /** No node is healthy, which suggests a control plane fault, so unhealthy nodes do not evict their pods. */
   readonly evictionHeld: boolean;
-  /** Too many nodes of its zone are lost, or another one was given up just now: this one keeps its pods for the time being. */
+  /**
+   * The zone's eviction rate limit is reached or too many of its nodes are unhealthy, so this node is not tainted yet.
+   */
   readonly condemnationHeld: boolean;
 }
 
 export interface NodeTimers {
-  /** A node silent for longer is not ready. */
+  /** A node without a heartbeat for longer than this is not ready. */
   readonly graceMs: number;
-  /** Pods that say nothing about the taints of a node that is gone or not ready stay this long. */
+  /** How long pods without a matching toleration stay on an unreachable or not-ready node. */
   readonly podEvictionMs: number;
 }
 
@@ -46,8 +48,8 @@ export function isNodeReady(node: Readonly<Node>): boolean {
   return findCondition(node, "Ready")?.status === "True";
 }
 
-/** The taint for which the pods of a lost node leave. */
-function isCondemnation({ key, effect }: Readonly<Taint>): boolean {
+/** Returns whether a taint is the NoExecute taint of an unreachable or not-ready node. */
+function isEvictionTaint({ key, effect }: Readonly<Taint>): boolean {
   return effect === "NoExecute" && (key === unreachableTaint || key === notReadyTaint);
 }
 
@@ -56,8 +58,9 @@ export function taintText(taint: Readonly<Taint>): string {
 }
 
 /**
- * One step for one node: first its conditions, then its taints, then its pods; each change is seen by the informers
- * before the next is decided. @param now ms since the epoch, for timestamps only
+ * Plans one step for a node: its conditions, then its taints, then its pods. The informers see each change before the
+ * next is planned.
+ * @param now ms since the epoch, used only for timestamps
  */
 export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): Decision {
   const { node, silentForMs } = view;
@@ -65,7 +68,7 @@ export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): 
   const silent = silentForMs >= timers.graceMs;
   const untilSilent = silent ? undefined : timers.graceMs - silentForMs + 1;
   if (silent) {
-    const conditions = silencedConditions(node, now);
+    const conditions = unknownConditions(node, now);
     if (conditions !== null) {
       const object: Node = { ...node, status: { ...node.status, conditions } };
       const wasReady = findCondition(node, "Ready")?.status === "True";
@@ -85,8 +88,8 @@ export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): 
   return decide([...unready, ...eviction.actions], sooner(untilSilent, eviction.requeueAfterMs));
 }
 
-/** The conditions of a node that stopped posting, or null when they say so already. */
-function silencedConditions(node: Readonly<Node>, now: number): NodeCondition[] | null {
+/** Returns the node's conditions set to Unknown after missed heartbeats, or null if they already are. */
+function unknownConditions(node: Readonly<Node>, now: number): NodeCondition[] | null {
   const before = node.status?.conditions ?? [];
   const missing = heartbeatConditions.filter((type) => findCondition(node, type) === undefined);
   const answered = before.filter((each) => heartbeatConditions.includes(each.type) && each.status !== "Unknown");
@@ -120,7 +123,7 @@ function statusEvent(node: Readonly<Node>): Action {
   return { kind: "announce", event: eventsFor(nodes, node)("Normal", "NodeNotReady", message) };
 }
 
-/** That this controller has learnt of the node, or that the node is gone. */
+/** Returns the event for a node that this controller has registered or removed. */
 export function membershipEvent(node: Readonly<Node>, reason: "RegisteredNode" | "RemovingNode"): Action {
   const { name = "" } = node.metadata ?? {};
   const text = reason === "RegisteredNode" ? `Registered Node ${name} in` : `Removing Node ${name} from`;
@@ -130,19 +133,19 @@ export function membershipEvent(node: Readonly<Node>, reason: "RegisteredNode" |
   };
 }
 
-/** The node's taints as its conditions want them, or null when they are so. Taints of others are left alone. */
+/** Returns the taints that the node's conditions require, or null if nothing changes. Other taints are kept. */
 function wantedTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: number): Taint[] | null {
   const before = node.spec?.taints ?? [];
   const wanted: Taint[] = [];
   const ready = findCondition(node, "Ready")?.status;
-  const condemned = ready === "Unknown" ? unreachableTaint : ready === "False" ? notReadyTaint : undefined;
-  if (condemned !== undefined) {
-    wanted.push({ key: condemned, effect: "NoSchedule" });
-    // A node that was given up stays so when it goes from not ready to unreachable: it has had its zone's turn.
-    const hasTurn = !condemnationHeld || before.some(isCondemnation);
-    if (hasTurn && !evictionHeld) wanted.push({ key: condemned, effect: "NoExecute" });
+  const taintKey = ready === "Unknown" ? unreachableTaint : ready === "False" ? notReadyTaint : undefined;
+  if (taintKey !== undefined) {
+    wanted.push({ key: taintKey, effect: "NoSchedule" });
+    // A node that already has an eviction taint bypasses the rate limit when it goes from not ready to unreachable.
+    const hasTurn = !condemnationHeld || before.some(isEvictionTaint);
+    if (hasTurn && !evictionHeld) wanted.push({ key: taintKey, effect: "NoExecute" });
   } else if (ready === undefined) {
-    // Not heard of yet: what the kubelet registered itself with stays until it reports.
+    // The node has not posted a status yet, so keep the not-ready taint that it registered with.
     wanted.push(...before.filter((taint) => taint.key === notReadyTaint));
   }
   for (const [type, key] of Object.entries(pressureTaints)) {
@@ -157,18 +160,18 @@ function wantedTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: n
   ];
 }
 
-/** Whether `action` gives the node the taint for which pods leave, which it did not have. */
+/** Returns whether `action` adds an eviction taint to a node that had none. */
 export function addsNoExecuteTaint(node: Readonly<Node>, action: Action): boolean {
   if (action.kind !== "patch" || action.info !== nodes) return false;
   const { spec } = action.patch as { spec?: { taints?: readonly Taint[] | null } };
-  return (spec?.taints ?? []).some(isCondemnation) && !(node.spec?.taints ?? []).some(isCondemnation);
+  return (spec?.taints ?? []).some(isEvictionTaint) && !(node.spec?.taints ?? []).some(isEvictionTaint);
 }
 
 function find(taints: readonly Taint[], wanted: Taint): Taint | undefined {
   return taints.find((taint) => taint.key === wanted.key && taint.effect === wanted.effect);
 }
 
-/** Nobody answers for the pods of an unreachable node: they must not get traffic. */
+/** Marks the pods of an unreachable node as not ready, so that they stop receiving traffic. */
 function markNotReady(all: readonly Readonly<Pod>[], now: number): Action[] {
   return all.filter(isPodReady).map((pod): Action => {
     const conditions = (pod.status?.conditions ?? []).map((each) =>
@@ -190,7 +193,7 @@ const taintEviction = {
   message: "Taint manager: deleting due to NoExecute taint",
 };
 
-/** Deletes the pods whose toleration of the node's NoExecute taints has run out; the wait for the next otherwise. */
+/** Deletes the pods whose toleration of the NoExecute taints has expired, and requeues for the next expiry. */
 function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, now: number): Decision {
   const taints = (node.spec?.taints ?? []).filter((taint) => taint.effect === "NoExecute");
   if (taints.length === 0) return decide([]);
@@ -200,7 +203,7 @@ function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, 
     if (pod.metadata?.deletionTimestamp !== undefined || isPodTerminal(pod)) continue;
     const left = Math.min(
       ...taints.map((taint) =>
-        staysMs(taint, pod.spec?.tolerations ?? [], timers) - (taintedForMs.get(taintText(taint)) ?? 0)
+        toleratedMs(taint, pod.spec?.tolerations ?? [], timers) - (taintedForMs.get(taintText(taint)) ?? 0)
       ),
     );
     if (left > 0) {
@@ -213,14 +216,14 @@ function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, 
   return decide(actions, requeueAfterMs);
 }
 
-/** Tells the pods that were due to be evicted for `lifted` taints, now that the node has no NoExecute taint left. */
+/** Returns cancellation events for the pods that the `lifted` NoExecute taints would have evicted. */
 export function cancelledEvictions(
   all: readonly Readonly<Pod>[],
   lifted: readonly Taint[],
   timers: NodeTimers,
 ): Action[] {
   return all.filter((pod) =>
-    isPodActive(pod) && lifted.some((taint) => staysMs(taint, pod.spec?.tolerations ?? [], timers) < Infinity)
+    isPodActive(pod) && lifted.some((taint) => toleratedMs(taint, pod.spec?.tolerations ?? [], timers) < Infinity)
   ).map((pod) => ({ kind: "announce", event: evictionEvent(pod, "Cancelling deletion of") }));
 }
 
@@ -230,8 +233,8 @@ function evictionEvent(pod: Readonly<Pod>, text: string): PendingEvent {
   return { ...event, source: "taint-eviction-controller" };
 }
 
-/** How long the tolerations let a pod stay under the taint: the shortest of those that match, Infinity for ever. */
-function staysMs(taint: Readonly<Taint>, tolerations: readonly Toleration[], timers: NodeTimers): number {
+/** Returns how long a pod tolerates the taint: the shortest matching toleration, or Infinity if unlimited. */
+function toleratedMs(taint: Readonly<Taint>, tolerations: readonly Toleration[], timers: NodeTimers): number {
   const matching = tolerations.filter((toleration) => tolerates(toleration, taint));
   if (matching.length === 0) {
     const lost = taint.key === unreachableTaint || taint.key === notReadyTaint;

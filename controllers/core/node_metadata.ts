@@ -2,10 +2,10 @@ import type { Node } from "../../api/gen/types.ts";
 import { nodes } from "../../api/resources.ts";
 import { decide, type Decision } from "./action.ts";
 
-/** For how many seconds a kubelet may cache Secrets and ConfigMaps. */
+/** The number of seconds for which a kubelet may cache Secrets and ConfigMaps. */
 const ttlAnnotation = "node.alpha.kubernetes.io/ttl";
 
-/** The ranges overlap, so that a cluster at a boundary does not rewrite its nodes back and forth. */
+/** The ranges overlap for hysteresis, so that a cluster at a boundary does not keep rewriting its nodes. */
 const ttlSteps = [
   { seconds: 0, fromNodes: 0, toNodes: 100 },
   { seconds: 15, fromNodes: 90, toNodes: 500 },
@@ -20,7 +20,7 @@ export function nextTtlSeconds(before: number, nodeCount: number): number {
   return Math.min(Math.max(before, fitting[0]?.seconds ?? 0), fitting.at(-1)?.seconds ?? 0);
 }
 
-/** Gives a node its TTL, and the deprecated spellings of its `os` and `arch` labels, which old manifests select by. */
+/** Sets a node's TTL annotation and the deprecated beta `os` and `arch` labels that old manifests select on. */
 export function reconcileNodeMetadata(node: Readonly<Node>, ttlSeconds: number): Decision {
   const { labels: before = {}, annotations = {} } = node.metadata ?? {};
   const labels = ["kubernetes.io/os", "kubernetes.io/arch"]

@@ -3,7 +3,7 @@ import { nodes } from "../../api/resources.ts";
 import { cidrText, CidrValue, IpValue, masked, parseCidr } from "../../base/ip.ts";
 import { type Action, byCreation, eventsFor } from "./action.ts";
 
-/** The prefix length of each node's range (--node-cidr-mask-size). */
+/** The prefix length of each node's pod CIDR (--node-cidr-mask-size). */
 const prefix = 24;
 const blockSize = 2 ** (32 - prefix);
 
@@ -12,8 +12,8 @@ export function rangesOf({ spec }: Readonly<Node>): readonly string[] {
 }
 
 /**
- * One action for each waiting node, the oldest first: it gets the lowest block of an IPv4 `pool` that no node's range
- * touches. The Nodes are the only record of who has which.
+ * Assigns each waiting node, oldest first, the lowest free pod CIDR of the IPv4 `pool`. The Nodes are the only record
+ * of allocations.
  */
 export function allocateRanges(
   pool: CidrValue,

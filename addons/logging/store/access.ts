@@ -5,23 +5,29 @@ import { logsApi, rightsGroup } from "../names.ts";
 import type { Readable } from "./reader.ts";
 import type { Right } from "./route.ts";
 
-/** Asks the API server about the caller. @throws ApiError unless they may */
-type Demand = (attributes: AccessAttributes, what: string) => Promise<void>;
+/** Checks the caller's permission with the API server. @throws ApiError if it is denied */
+type RequireAccess = (attributes: AccessAttributes, what: string) => Promise<void>;
 
-const asked = {
+const attributesByRight = {
   greet: { verb: "get", group: logsApi.group, resource: logsApi.resource },
   write: { verb: "create", group: rightsGroup, resource: "lines" },
   manage: { verb: "update", group: rightsGroup, resource: "indices" },
 };
 
 /**
- * A user who may read a namespace's logs with kubectl may also read its stored lines.
- * @param namespaces those that have lines @return what the request may read @throws Refusal, ApiError
+ * Authorizes a request. A user who may read a namespace's logs with kubectl may also read its stored lines.
+ * @param namespaces returns the namespaces that have stored lines
+ * @return the namespaces that the request may read
+ * @throws Refusal, ApiError
  */
-export async function authorize(right: Right, demand: Demand, namespaces: () => Iterable<string>): Promise<Readable> {
+export async function authorize(
+  right: Right,
+  demand: RequireAccess,
+  namespaces: () => Iterable<string>,
+): Promise<Readable> {
   if (right !== "read" && right !== "inspect") {
-    const { verb, group, resource } = asked[right];
-    await demand({ resourceAttributes: asked[right] }, `${verb} ${resource}.${group}`);
+    const { verb, group, resource } = attributesByRight[right];
+    await demand({ resourceAttributes: attributesByRight[right] }, `${verb} ${resource}.${group}`);
     return [];
   }
   async function mayRead(namespace: string): Promise<boolean> {

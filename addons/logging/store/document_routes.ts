@@ -45,7 +45,7 @@ async function writeOne(call: Call): Promise<Response> {
   return Response.json({ ...itemOf(one.write, one.outcome), status: undefined }, { status: 201 });
 }
 
-/** The body, with what the URL says in its place. */
+/** Returns the search body, with URL parameters overriding its fields. */
 function requestOf(call: Call): Json {
   const { q, df, default_operator, sort, scroll, _source_includes: includes, _source_excludes: excludes } = call.query;
   if (scroll !== undefined) throw illegal("[scroll] is not supported: page with search_after");
@@ -74,7 +74,7 @@ async function search(call: Call): Promise<object> {
 async function count(call: Call): Promise<object> {
   const request = { ...requestOf(call), size: 0, track_total_hits: true };
   const { hits, _shards, timed_out } = await call.reader.search(indicesOf(call), request);
-  // The response to a count has no field that could say that it is partial.
+  // A count response has no field to mark it as partial, so fail instead.
   if (timed_out) throw new Refusal(504, "timeout_exception", "not all lines were counted in time");
   return { count: hits.total?.value, _shards };
 }

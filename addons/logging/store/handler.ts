@@ -14,17 +14,17 @@ import type { LogStore } from "./store.ts";
 
 const routes = [...documentRoutes, ...indexRoutes];
 const groupVersion = `${logsApi.group}/${logsApi.version}`;
-/** kubectl complains of a group without resources. Without verbs, no controller asks for it. */
+/** kubectl warns about a group without resources, so list one. It has no verbs, so controllers ignore it. */
 const resources = [{ name: logsApi.resource, singularName: "", namespaced: false, kind: "LogStore", verbs: [] }];
 
-/** Elasticsearch's API: at the root for those who come directly, and below `logsPath` through the API server. */
+/** Serves the Elasticsearch API at the root for direct clients, and under `logsPath` for the API server's proxy. */
 export function createHandler(
   store: LogStore,
   requestAuth: RequestAuth,
   deps: Pick<Platform, "clock" | "timers" | "log">,
 ): HttpHandler {
-  // Apart, so that long searches cannot keep lines out.
-  const underWay = { searches: 0, others: 0 };
+  // Count searches separately, so that slow searches cannot block writes.
+  const inFlight = { searches: 0, others: 0 };
 
   async function answer(request: Request, context: RequestContext): Promise<object> {
     const { pathname, searchParams } = new URL(request.url);
@@ -32,7 +32,7 @@ export function createHandler(
     if (pathname === `/apis/${groupVersion}`) {
       return { kind: "APIResourceList", apiVersion: "v1", groupVersion, resources };
     }
-    // An API server looks for other documents of discovery, and goes on after a 404.
+    // The API server probes for other discovery documents, and tolerates a 404.
     if (/^\/(apis$|openapi\/)/.test(pathname)) return new Response("not found", { status: 404 });
     const path = pathname.startsWith(logsPath) ? pathname.slice(logsPath.length) : pathname;
     const method = request.method === "HEAD" ? "GET" : request.method;
@@ -45,10 +45,10 @@ export function createHandler(
       () => store.namespaces(),
     );
     const kind = route.right === "write" || route.right === "manage" ? "others" : "searches";
-    if (underWay[kind] >= limits.requestsMax) {
+    if (inFlight[kind] >= limits.requestsMax) {
       throw new Refusal(429, "es_rejected_execution_exception", "too many requests");
     }
-    underWay[kind]++;
+    inFlight[kind]++;
     try {
       const { index = "", name = "" } = route.path.exec(path)?.groups ?? {};
       return await route.answer({
@@ -60,7 +60,7 @@ export function createHandler(
         reader: new Reader(store, readable, deps),
       });
     } finally {
-      underWay[kind]--;
+      inFlight[kind]--;
     }
   }
 
@@ -79,13 +79,13 @@ export function createHandler(
       return Response.json(body, { status });
     });
     const response = body instanceof Response ? body : Response.json(body);
-    // Elastic's clients refuse an answer without it.
+    // Elastic's client libraries reject responses without this header.
     response.headers.set("x-elastic-product", "Elasticsearch");
     return request.method === "HEAD" ? new Response(null, response) : response;
   };
 }
 
-/** Many shippers know only a user and a password: the password is taken for a token. */
+/** Converts Basic auth to a bearer token taken from the password, since many shippers support only Basic. */
 function withBearer(request: Request): Request {
   const basic = /^Basic (.*)/i.exec(request.headers.get("authorization") ?? "")?.[1];
   if (basic === undefined) return request;

@@ -13,7 +13,7 @@ import { readMapping, withTypes, writeMapping } from "../core/fields.ts";
 import { wildcard } from "../core/words.ts";
 import { bodyOf, type Call, indicesOf, type Route, route } from "./route.ts";
 
-/** Clients choose their dialect by this number. */
+/** Clients choose their API dialect based on this version. */
 const version = { number: "8.17.0", build_flavor: "default", minimum_wire_compatibility_version: "7.17.0" };
 
 /** Elasticsearch's API for indices, templates and lifecycle policies. */

@@ -23,12 +23,12 @@ import type { Field, Fields, Line, Value } from "../types.ts";
 import type { LinePosition, Segment } from "./segment.ts";
 import type { LogStore } from "./store.ts";
 
-/** The namespaces whose lines somebody may read. */
+/** The namespaces whose lines a caller may read. */
 export type Readable = "all" | readonly string[];
 
 type Time = Pick<Platform, "clock" | "timers">;
 
-/** The store as one request sees it: the lines that were there when it came, of the namespaces that its caller may read. */
+/** A per-request view of the store: only lines that existed at its start, in namespaces that the caller may read. */
 export class Reader {
   readonly #store: LogStore;
   readonly #readable: Readable;
@@ -51,7 +51,7 @@ export class Reader {
     return Math.round(this.#time.clock.monotonic() - this.#begunMs);
   }
 
-  /** The answer to `_search`. @throws Refusal */
+  /** Runs a `_search` request. @throws Refusal */
   async search(indices: readonly Index[], request: Json) {
     const nowMs = this.#time.clock.now();
     const search = new Search(request, nowMs);
@@ -79,7 +79,7 @@ export class Reader {
       _shards: { ...oneShard, skipped: 0 },
       hits: { total, max_score: shown.length === 0 ? null : score, hits: shown },
       aggregations,
-      // This field is our addition: a client that follows the log continues from here.
+      // This field is a Sauropod extension: a client that tails the log resumes from it.
       max_seq_no: this.#lastArrival,
     };
   }
@@ -101,13 +101,13 @@ export class Reader {
     return { ...allowed, arrivals: { from: 0, to: this.#lastArrival } };
   }
 
-  /** False: the time is up. */
+  /** Feeds one segment's matching lines to the search. Returns false on timeout. */
   async #scan(
     { index, segment, filter }: { index: Index; segment: Segment; filter: Filter },
     search: Search,
   ): Promise<boolean> {
     const { clock } = this.#time;
-    if (clock.monotonic() > this.#turnEndsMs && !await this.#giveWay(search)) return false;
+    if (clock.monotonic() > this.#turnEndsMs && !await this.#yieldThread(search)) return false;
     const cursor = segment.isGone ? null : segment.cursor(filter, search.direction);
     if (cursor === null) return true;
     let reachedMs = cursor.startMs;
@@ -123,15 +123,15 @@ export class Reader {
         line.release();
         reachedMs = place.timeMs;
         if (clock.monotonic() <= this.#turnEndsMs) continue;
-        if (!await this.#giveWay(search)) return false;
+        if (!await this.#yieldThread(search)) return false;
         if (segment.isGone) return true;
       }
       if (places.length < size) return true;
     }
   }
 
-  /** SQLite holds the only thread, and writes and probes need it too. */
-  async #giveWay({ timeoutMs }: Search): Promise<boolean> {
+  /** Yields to the event loop, because SQLite blocks writes and probes. Returns false if the search has timed out. */
+  async #yieldThread({ timeoutMs }: Search): Promise<boolean> {
     const { clock, timers } = this.#time;
     await timers.sleep(0);
     this.#turnEndsMs = clock.monotonic() + limits.turnMs;
@@ -172,7 +172,7 @@ class StoredLine implements Line {
     return this.#values.get(name)?.map((each) => valueOf(type, each)) ?? [];
   }
 
-  /** A search may keep thousands of lines, and need not keep their documents. */
+  /** Drops the parsed document, because a search may retain thousands of lines. */
   release(): void {
     this.#values = undefined;
   }

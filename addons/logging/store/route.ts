@@ -4,14 +4,17 @@ import { parseObject } from "../core/errors.ts";
 import type { Reader } from "./reader.ts";
 import type { LogStore } from "./store.ts";
 
-/** `read`: some namespace's lines; `inspect`: all lines, whose names and numbers it shows; `greet`: being known. */
+/**
+ * `greet` is for any authenticated user. `read` needs access to one namespace's logs, and `inspect` to all, since it
+ * reveals names and counts.
+ */
 export type Right = "greet" | "read" | "inspect" | "write" | "manage";
 
-/** A request that is allowed. */
+/** An authorized request. */
 export interface Call {
   readonly store: LogStore;
   readonly reader: Reader;
-  /** Parts of the path, "" where it has none. */
+  /** Path parameters, or "" if the path has none. */
   readonly index: string;
   readonly name: string;
   readonly query: Readonly<Record<string, string>>;
@@ -19,16 +22,16 @@ export interface Call {
 }
 
 export interface Route {
-  /** Separated by blanks. GET brings HEAD along. */
+  /** Space-separated HTTP methods. GET implies HEAD. */
   readonly methods: string;
-  /** With the groups `index` and `name`. */
+  /** The path pattern, with the named groups `index` and `name`. */
   readonly path: RegExp;
   readonly right: Right;
-  /** A Response, or a body for JSON. @throws Refusal */
+  /** Returns a Response, or an object to send as JSON. @throws Refusal */
   readonly answer: (call: Call) => object | Promise<object>;
 }
 
-/** @param path `/INDEX` and `/NAME` stand for a part, which a `?` after them makes optional */
+/** @param path `/INDEX` and `/NAME` are placeholders for a segment, and a trailing `?` makes one optional */
 export function route(methods: string, path: string, right: Right, answer: Route["answer"]): Route {
   const pattern = path.replace("/INDEX", "(?:/(?<index>_all|[^_/][^/]*))").replace("/NAME", "(?:/(?<name>[^/]+))");
   return { methods, path: new RegExp(`^${pattern}/?$`), right, answer };

@@ -7,13 +7,13 @@ import { openSegmentsMax } from "../limits.ts";
 import type { Span } from "../types.ts";
 
 /**
- * A row of the full-text index is numbered by its line's time and then its slot, which is its arrival counted from the
- * segment's first. So FTS5 finds lines in the order of time, and within a span of it, without reading one.
+ * An FTS5 rowid is the line's time followed by its slot, which is its sequence number within the segment. FTS5 can thus
+ * order and filter matches by time without reading any line.
  */
 const slotBits = 20;
 export const slotsMax = 2 ** slotBits;
 
-/** `endings` has once what all documents of a container end with. */
+/** `endings` deduplicates the metadata suffix that all documents of a container share. */
 const schema = `
   CREATE TABLE lines (slot INTEGER PRIMARY KEY, time INTEGER, id TEXT, ending INTEGER, source TEXT);
   CREATE UNIQUE INDEX ids ON lines (id) WHERE id IS NOT NULL;
@@ -35,17 +35,17 @@ export interface LinePosition {
   readonly arrival: number;
 }
 
-/** The facts about a segment that are known without opening it. */
+/** Segment metadata that is kept in memory, so that the file need not be open. */
 interface Summary {
   readonly lines: number;
   readonly bytes: number;
   readonly time: Span;
   readonly arrivals: Span;
-  /** The times of writing on the store's clock, since a line may claim any time. */
+  /** The range of write times by the store's clock, since lines may carry any timestamp. */
   readonly written: Span;
 }
 
-/** Keeps the files open that were used last. */
+/** An LRU cache of open database files. */
 export class OpenFiles {
   readonly #open: OpenDatabase;
   readonly #files = new Map<string, Database>();
@@ -72,15 +72,15 @@ export class OpenFiles {
   }
 }
 
-const never: Span = { from: Infinity, to: -Infinity };
+const emptySpan: Span = { from: Infinity, to: -Infinity };
 
-/** One SQLite file with a run of an index's lines. It is only added to, and removed as a whole. */
+/** An SQLite file with consecutive lines of one index. It is append-only and is deleted as a whole. */
 export class Segment {
   readonly path: string;
   readonly index: number;
   readonly firstArrival: number;
-  summary: Summary = { lines: 0, bytes: 0, time: never, arrivals: never, written: never };
-  /** Searches under way must not touch it any more. */
+  summary: Summary = { lines: 0, bytes: 0, time: emptySpan, arrivals: emptySpan, written: emptySpan };
+  /** The segment was removed, so running searches must stop using it. */
   isGone = false;
   readonly #files: OpenFiles;
   #namespaces: string[] | undefined;
@@ -108,7 +108,7 @@ export class Segment {
     this.#files.close(this.path);
   }
 
-  /** All or none, and durable. @param arrival of the first */
+  /** Appends lines atomically and durably. @param arrival the sequence number of the first line */
   append(lines: readonly NewLine[], arrival: number, nowMs: number): void {
     const database = this.#database;
     const endings = new Map<string, number>();
@@ -133,11 +133,11 @@ export class Segment {
         );
         return { timeMs, slot, tokens };
       });
-      // FTS5 writes out what it has gathered whenever a row's number is below the last.
+      // Insert in rowid order, because FTS5 flushes its buffer whenever a rowid decreases.
       for (const { timeMs, slot, tokens } of rows.sort((a, b) => a.timeMs - b.timeMs)) {
         database.run("INSERT INTO words (rowid, tokens) VALUES (?, ?)", rowOf(timeMs, slot), tokens);
       }
-      // A savepoint makes it write the rest, which belongs to the size.
+      // A savepoint makes FTS5 flush its buffer, so that the size below includes it.
       database.script("SAVEPOINT written");
       summary = {
         lines: summary.lines + lines.length,
@@ -152,7 +152,7 @@ export class Segment {
     this.#namespaces = undefined;
   }
 
-  /** Returns those of the IDs that this segment has. @param ids a list in JSON */
+  /** Returns the given IDs that exist in this segment. @param ids a JSON array */
   knownIds(ids: string): string[] {
     const sql = "SELECT lines.id AS id FROM json_each(?) CROSS JOIN lines ON lines.id = value";
     return this.#database.rows<{ id: string }>(sql, ids).map(({ id }) => id);
@@ -171,7 +171,7 @@ export class Segment {
     return { id: row?.id ?? idOfArrival(arrival), source: row?.source ?? "{}" };
   }
 
-  /** That its lines are of. */
+  /** Returns the namespaces that have lines in this segment. */
   namespaces(): string[] {
     const start = tokenOf(namespaceField, "");
     return this.#namespaces ??= this.#database
@@ -186,14 +186,14 @@ export class Segment {
     if (arrivals.from > arrivals.to || time.from > time.to) return null;
     const slots = [arrivals.from - this.firstArrival, arrivals.to - this.firstArrival];
     if (!covers({ ...arrivals, to: Infinity }, this.summary.arrivals)) {
-      // A client that follows the log asks for the last few lines again and again, so the time range is narrowed.
+      // Narrow the time range, because a client that tails the log repeatedly requests only the newest lines.
       time = overlap(time, {
         from: this.#number("SELECT min(time) AS n FROM lines WHERE slot BETWEEN ? AND ?", ...slots),
         to: time.to,
       });
     }
     let [low, high] = [rowOf(time.from, 0), rowOf(time.to, slotsMax - 1)];
-    // As one text, which costs a tenth of as many rows.
+    // Fetch each page as JSON arrays, which is ten times cheaper than separate rows.
     const page = `SELECT json_group_array(rowid >> ${slotBits}) AS times, json_group_array(rowid & ${
       slotsMax - 1
     }) AS slots
@@ -233,9 +233,9 @@ export class Segment {
 }
 
 export interface Cursor {
-  /** No line comes before this. */
+  /** The time at which the scan starts. */
   readonly startMs: number;
-  /** Fewer than `count` are the last: the cursor is of no use afterwards. */
+  /** Returns the next lines. Fewer than `count` means that the cursor is exhausted and must not be used again. */
   next(count: number): LinePosition[];
   countRest(atMost: number): number;
 }

@@ -13,7 +13,7 @@ export type LogStoreDeps = Pick<Platform, "clock" | "timers" | "random" | "netwo
   readonly openDatabase: OpenDatabase;
 };
 
-/** The extension apiserver that keeps logs. */
+/** Starts the log store, an extension apiserver. */
 export function startLogStore(config: StoreOptions & ExtensionOptions, deps: LogStoreDeps): Component {
   const { name } = logStore;
   const events = createEventRecorder({ component: name }, deps);

@@ -27,13 +27,13 @@ export interface StoreOptions {
 
 export type StoreDeps = Pick<Platform, "clock" | "disk"> & {
   readonly openDatabase: OpenDatabase;
-  /** Tells people that lines went before their time. */
+  /** Reports that lines were lost before their retention expired. */
   readonly warn: (reason: "DiskFull" | "SizeLimit" | "DamagedFile", message: string) => void;
 };
 
 /**
- * The lines on the disk: `catalogue.json`, and segments. Changes take turns. Invariant: the catalogue on the disk has the
- * index and the fields of every line that is stored.
+ * The on-disk store: `catalogue.json` and the segment files. Mutations are serialized. Invariant: the catalogue on disk
+ * contains the index and the fields of every stored line.
  */
 export class LogStore {
   readonly #options: StoreOptions;
@@ -69,7 +69,7 @@ export class LogStore {
     return store;
   }
 
-  /** To read. */
+  /** The current catalogue. Callers must not modify it. */
   get catalogue(): Catalogue {
     return this.#catalogue;
   }
@@ -82,7 +82,7 @@ export class LogStore {
     return new Set(this.#segments.flatMap((each) => each.namespaces()));
   }
 
-  /** Writes documents. Each that gets an arrival number is on the disk and searchable from then on. */
+  /** Writes documents. Each one that gets a sequence number is durable and searchable. */
   write(writes: readonly Write[]): Promise<Map<Write, BulkItemResult>> {
     return this.#exclusively(async () => {
       const outcomes = new Map<Write, BulkItemResult>();
@@ -98,12 +98,12 @@ export class LogStore {
     });
   }
 
-  /** Nothing changes if `edit` throws. An index that it removes takes its lines along. */
+  /** Edits the catalogue, or changes nothing if `edit` throws. Removing an index deletes its lines. */
   change(edit: (catalogue: Catalogue) => void): Promise<void> {
     return this.#exclusively(() => this.#change(edit));
   }
 
-  /** Removes what is past its retention. */
+  /** Removes segments whose retention has expired. */
   sweep(): Promise<void> {
     return this.#exclusively(async () => {
       const segments = this.#segments.length;
@@ -116,7 +116,7 @@ export class LogStore {
       await this.#keepSize();
       const empty = [...this.#catalogue.indices.values()].filter((it) => it.isImplicit && !this.segmentsOf(it).length);
       if (empty.length === 0 && this.#segments.length === segments) return;
-      // Also writes down the count of arrivals, which may have gone with the last segment.
+      // This also persists the next sequence number, which only the removed segments may have recorded.
       await this.#change(({ indices }) => empty.forEach(({ name }) => indices.delete(name)));
     });
   }
@@ -154,7 +154,7 @@ export class LogStore {
     for (const file of files.sort((a, b) => a.firstArrival - b.firstArrival)) {
       const segment = new Segment(directory, file, this.#files);
       try {
-        // An empty file cannot be opened on a full disk.
+        // Skip an empty file, which cannot be opened on a full disk.
         if ((await disk.stat(segment.path))?.size !== 0) segment.load();
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
@@ -173,7 +173,7 @@ export class LogStore {
   async #change<T>(edit: (catalogue: Catalogue) => T): Promise<T> {
     const next = readCatalogue(catalogueText(this.#catalogue));
     const result = edit(next);
-    // First, so that deleting an index makes room on a full disk.
+    // Remove segments first, so that deleting an index works on a full disk.
     const kept = new Set(next.indices.values().map(({ number }) => number));
     for (const segment of this.#segments) if (!kept.has(segment.index)) await this.#remove(segment);
     const path = `${this.#options.directory}/catalogue.json`;
@@ -214,12 +214,12 @@ export class LogStore {
     const { directory } = this.#options;
     const firstArrival = this.#catalogue.nextArrival;
     const last = this.segmentsOf(index).at(-1);
-    // On a disk smaller than the store's limit, too, there must be older segments to give way.
+    // Size segments by the available space too, so that a small disk still has older segments to drop.
     const room = (await this.#deps.disk.space(directory)).freeBytes + this.#bytes();
     const hasRoom = last !== undefined && firstArrival + lines.length <= last.firstArrival + slotsMax &&
       last.summary.bytes < Math.min(this.#segmentBytes, room * limits.segmentShare) &&
       nowMs - last.summary.written.from < Math.max(limits.sweepMs, this.#retentionOf(index) * limits.segmentShare);
-    // Closing gives the room of its write-ahead log back.
+    // Closing a segment frees the space of its write-ahead log.
     if (!hasRoom) last?.close();
     const segment = hasRoom ? last : new Segment(directory, { index: index.number, firstArrival }, this.#files);
     try {
@@ -233,7 +233,7 @@ export class LogStore {
     this.#catalogue.nextArrival += lines.length;
   }
 
-  /** On a full disk the oldest lines go until `write` succeeds. */
+  /** Runs `write`. While the disk is full, it drops the oldest segment and retries. */
   async #withRoom(write: () => Promise<void>): Promise<void> {
     for (;;) {
       try {
@@ -278,7 +278,7 @@ export class LogStore {
   }
 }
 
-/** A large bulk is written in parts: searches get their turn between them, and no segment outgrows its share. */
+/** Splits a large bulk request, so that searches can run in between and no segment grows too large. */
 function partsOf(writes: readonly Write[], segmentBytes: number): Iterable<Write[]> {
   const size = Math.min(segmentBytes, 2 * limits.batchLengthMax);
   let length = 0;

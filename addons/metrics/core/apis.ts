@@ -9,7 +9,7 @@ export const apis = [
   { group: "custom.metrics.k8s.io", version: "v1beta2", resources: customResources, answer: answerCustom },
 ];
 
-/** @throws ApiError for a path that is not below a group's version */
+/** @throws ApiError if the path is not under an API group version */
 export function readPath(path: string): Omit<Question, "query" | "wantsTable"> {
   let segments: string[];
   try {
@@ -24,7 +24,7 @@ export function readPath(path: string): Omit<Question, "query" | "wantsTable"> {
   return { group, version, namespace, resource, name, subresource };
 }
 
-/** The body of the answer to a GET. @throws ApiError */
+/** Returns the response body for a GET request. @throws ApiError */
 export function answer(question: Question, view: MetricsView, nowMs: number): object {
   const api = apis.find(({ group, version }) => group === question.group && version === question.version);
   if (api === undefined) throw pathNotFound();

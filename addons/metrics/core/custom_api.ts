@@ -5,9 +5,9 @@ import { formatTime } from "../../../api/time.ts";
 import type { MetricsView, Question } from "../types.ts";
 import { select } from "./select.ts";
 
-/** custom.metrics.k8s.io/v1beta2: what pods say of themselves, summed over each pod's series. */
+/** custom.metrics.k8s.io/v1beta2: metrics scraped from pods, summed over each pod's series. */
 
-/** Never empty: clients take a group without resources for a broken one. */
+/** Lists the custom metrics. It always includes `up`, because clients treat an empty group as broken. */
 export function customResources(view: MetricsView): object[] {
   const names = new Set(["up", ...view.series.values().flatMap((series) => series.keys())]);
   return [...names].sort().map((name) => {
@@ -15,7 +15,10 @@ export function customResources(view: MetricsView): object[] {
   });
 }
 
-/** `namespaces/NAMESPACE/pods/NAME/METRIC`, where a name of `*` is all that are selected. @throws ApiError, SelectorError */
+/**
+ * Serves `namespaces/NAMESPACE/pods/NAME/METRIC`. The name `*` means all selected pods.
+ * @throws ApiError, SelectorError
+ */
 export function answerCustom(question: Question, view: MetricsView): object {
   const { namespace, resource, name, subresource: metric } = question;
   if (namespace === "" || metric === "") throw pathNotFound();

@@ -2,17 +2,17 @@
 export interface Sample {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Finite. */
+  /** The value, which is always finite. */
   readonly value: number;
   /** Milliseconds since the epoch. */
   readonly atMs: number;
-  /** It only grows, until its process starts again. */
+  /** The value only increases until its process restarts. */
   readonly isCounter: boolean;
 }
 
 /**
- * Reads the text exposition format 0.0.4. A line that cannot be read, or whose value is not finite, is left out: it says
- * nothing against the others. @param nowMs the time of samples that name none
+ * Parses the text exposition format 0.0.4, skipping malformed lines and non-finite values.
+ * @param nowMs the default timestamp
  */
 export function readExposition(text: string, nowMs: number): Sample[] {
   const types = new Map<string, string>();

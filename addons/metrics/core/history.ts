@@ -1,19 +1,19 @@
 import { history as limits } from "../limits.ts";
 import { type NodeMeters, totalOf, type Usage } from "./usage.ts";
 
-/** Rings with a place for each step of the last hour. */
+/** Ring buffers with one slot per step of the last hour. */
 interface Track {
-  /** The last one that was written, counted from the epoch. */
+  /** The last step written, counted from the epoch. */
   step: number;
   readonly readings: Uint16Array;
-  /** The sum of a step's readings, and the largest. */
+  /** The sum of a step's CPU readings. `memoryBytes` holds the step's peak. */
   readonly cores: Float32Array;
   readonly memoryBytes: Float32Array;
 }
 
 /** The past usage of nodes and pods, also of deleted ones. Keys are a node's name, or a pod's `namespace/name`. */
 export class History {
-  /** The one that was written longest ago comes first. */
+  /** The tracks, least recently written first. */
   readonly #tracks = new Map<string, Track>();
 
   record(node: string, meters: NodeMeters, nowMs: number): void {
@@ -22,7 +22,7 @@ export class History {
     for (const [pod, containers] of meters.pods) this.#add(pod, totalOf(containers), step);
   }
 
-  /** Oldest first: the mean of processors and the peak of memory. Steps without a reading are left out. */
+  /** Returns the mean CPU and peak memory per step, oldest first. Steps without a reading are omitted. */
   of(key: string, nowMs: number): Usage[] {
     const track = this.#tracks.get(key);
     if (track === undefined) return [];
@@ -51,7 +51,9 @@ export class History {
     this.#tracks.set(key, track);
   }
 
-  /** Only one that has ended gives way: if those in use did, none would ever have more than a point. */
+  /**
+   * Creates a track. At the limit it evicts only an inactive track, or active ones would keep displacing each other.
+   */
   #newTrack(step: number): Track | undefined {
     const [oldest] = this.#tracks;
     if (oldest !== undefined && this.#tracks.size >= limits.tracksMax) {

@@ -13,7 +13,7 @@ const metrics = new Map<string, (usage: Usage) => number>([
   ["memory/working_set", ({ memoryBytes }) => memoryBytes],
 ]);
 
-/** Returns the resource of metrics.k8s.io that a path shows, which decides who may request it. */
+/** Returns the metrics.k8s.io resource against which a path is authorized. */
 export function modelScope(path: string): { resource: string; namespace: string } {
   const [kind, namespace = ""] = partsOf(path);
   return kind === "namespaces" ? { resource: "pods", namespace } : { resource: "nodes", namespace: "" };
@@ -26,7 +26,7 @@ export function answerModel(
   view: MetricsView,
   nowMs: number,
 ): object {
-  // Kinds and names take turns, and a name may be "metrics" too.
+  // Path segments alternate between kinds and names, and a name may itself be "metrics".
   const parts = partsOf(path);
   const end = parts.findIndex((part, at) => at % 2 === 0 && part === "metrics");
   const subject = end < 0 ? parts : parts.slice(0, end);
@@ -45,7 +45,7 @@ export function answerModel(
   ]).get(shape);
   if (names !== undefined) return [...new Set(names())].sort();
 
-  /** Containers and simulated objects have no history, and get their present usage alone. */
+  /** Containers and simulated objects have no history, so they get only their current usage. */
   function track(key: string, now: Usage | undefined): Usage[] {
     return [...view.history.of(key, nowMs).filter(({ atMs }) => atMs < nowMs), ...now ? [{ ...now, atMs: nowMs }] : []];
   }
@@ -67,7 +67,7 @@ export function answerModel(
   return shape.includes("pod-list") ? { items } : { ...items[0] };
 }
 
-/** Points of one time are summed. A metric that is not known has none. */
+/** Sums the points per timestamp. An unknown metric yields no points. */
 function resultOf(points: readonly Usage[], metric: string): object {
   const read = metrics.get(metric);
   const times = [...Map.groupBy(points, ({ atMs }) => atMs)].sort(([a], [b]) => a - b);

@@ -5,29 +5,29 @@ import type { Sample } from "./exposition.ts";
 
 export interface Series {
   readonly sample: Sample;
-  /** A gauge's value, or a counter's growth a second; undefined for a counter that was seen only once. */
+  /** A gauge's value or a counter's rate per second. Undefined for a counter that has only one sample. */
   readonly value: number | undefined;
   readonly windowMs: number;
 }
 
-/** A pod's own metrics, by name and then by labels. A counter is known by its name without `_total`. */
+/** A pod's scraped metrics, by name and then by labels. Counter names drop the `_total` suffix. */
 export type PodSeries = ReadonlyMap<string, ReadonlyMap<string, Series>>;
 
-/** Where a pod's annotations say that its metrics are; null: nowhere. */
+/** Returns the metrics URL from a pod's prometheus.io annotations, or null if it is not to be scraped. */
 export function metricsUrlOf({ metadata, spec, status }: Readonly<Pod>): string | null {
-  const said = (key: string) => metadata?.annotations?.[`prometheus.io/${key}`];
+  const annotation = (key: string) => metadata?.annotations?.[`prometheus.io/${key}`];
   const address = status?.podIP;
-  if (said("scrape") !== "true" || status?.phase !== "Running" || !address) return null;
-  const port = Number(said("port") ?? spec?.containers.flatMap(({ ports }) => ports ?? [])[0]?.containerPort);
+  if (annotation("scrape") !== "true" || status?.phase !== "Running" || !address) return null;
+  const port = Number(annotation("port") ?? spec?.containers.flatMap(({ ports }) => ports ?? [])[0]?.containerPort);
   if (!Number.isInteger(port) || port < 1 || port > 65535) return null;
-  // The slash is ours: nothing in an annotation can name another host.
-  const path = (said("path") ?? "metrics").replace(/^\//, "");
+  // Always insert the slash, so that the annotation cannot change the URL's host.
+  const path = (annotation("path") ?? "metrics").replace(/^\//, "");
   return `http://${joinHostPort(address, port)}/${path}`;
 }
 
 export function readSeries(samples: readonly Sample[], before: PodSeries | undefined, nowMs: number): PodSeries {
   const metrics = new Map<string, Map<string, Series>>();
-  // Buckets are most of what programs show, and their sum means nothing.
+  // Drop histogram buckets: they make up most series, and their sum is meaningless.
   const kept = samples.filter(({ name, isCounter }) => !(isCounter && name.endsWith("_bucket"))).slice(0, podSeriesMax);
   for (const sample of [...kept, { name: "up", labels: {}, value: 1, atMs: nowMs, isCounter: false }]) {
     const name = sample.isCounter ? sample.name.replace(/_total$/, "") : sample.name;
@@ -42,7 +42,7 @@ function next(before: Series | undefined, sample: Sample): Series {
   if (before === undefined) return { sample, value: undefined, windowMs: 0 };
   const windowMs = sample.atMs - before.sample.atMs;
   if (windowMs <= 0) return { ...before, sample };
-  // A counter that fell has begun again at zero.
+  // A counter that decreased was reset to zero.
   const growth = sample.value < before.sample.value ? sample.value : sample.value - before.sample.value;
   return { sample, value: growth * 1000 / windowMs, windowMs };
 }

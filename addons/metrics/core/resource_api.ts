@@ -7,7 +7,7 @@ import type { MetricsView, Question } from "../types.ts";
 import { select } from "./select.ts";
 import { totalOf, type Usage } from "./usage.ts";
 
-/** metrics.k8s.io/v1beta1: what nodes and pods use now. */
+/** metrics.k8s.io/v1beta1: the current usage of nodes and pods. */
 
 const apiVersion = "metrics.k8s.io/v1beta1";
 
@@ -48,7 +48,7 @@ function ofNode(node: Readonly<Node>, view: MetricsView): Measured[] {
   return total === undefined ? [] : [{ of: node, total, fields: { usage: quantities(total) } }];
 }
 
-/** Only the pod's own node is believed. */
+/** Returns a pod's usage, trusting only the report of the node that it runs on. */
 function ofPod(pod: Readonly<Pod>, view: MetricsView): Measured[] {
   const { metadata, spec } = pod;
   const meters = view.metersOf(spec?.nodeName ?? "")?.pods.get(`${metadata?.namespace}/${metadata?.name}`);
@@ -57,7 +57,7 @@ function ofPod(pod: Readonly<Pod>, view: MetricsView): Measured[] {
   return total === undefined ? [] : [{ of: pod, total, fields: { containers } }];
 }
 
-/** Serves usage history. The route is our addition, and so not in the group's discovery. */
+/** Serves usage history. This route is a Sauropod extension, so discovery does not list it. */
 function answerHistory(question: Question, view: MetricsView, nowMs: number): object {
   const { namespace, name } = question;
   // A user who may read nodes must not get a pod by `namespace%2Fname`.

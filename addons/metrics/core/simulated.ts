@@ -5,14 +5,14 @@ import { resolutionMs, simulatedAmountMax } from "../limits.ts";
 import type { UsageFunction } from "../types.ts";
 import type { Meter, NodeMeters } from "./usage.ts";
 
-/** Simulated pods use what these annotations say, so that autoscaling can be tried without load. */
+/** Simulates pod usage from annotations, so that autoscaling can be tested without real load. */
 
-/** Followed by `cpu` or `memory`: what each pod uses, and what all pods of one owner share evenly on top of that. */
+/** Annotation prefixes for `cpu` and `memory`: per-pod usage, and extra usage split evenly among an owner's pods. */
 const usagePrefixes = { each: "sauropod.dev/usage-", shared: "sauropod.dev/shared-usage-" };
 
 /**
- * `500m`, or steps that repeat: `2 for 1m, 100m for 5m`. They go by the wall clock, so that all pods agree whenever they
- * began. Undefined: the text is neither.
+ * Evaluates a quantity (`500m`) or a repeating schedule (`2 for 1m, 100m for 5m`) at `nowMs`. Schedules follow the wall
+ * clock so that all pods stay in phase. Returns undefined if the text is invalid.
  */
 export function amountAt(text: string, nowMs: number): number | undefined {
   const parts = text.split(",");
@@ -28,14 +28,14 @@ export function amountAt(text: string, nowMs: number): number | undefined {
   return steps.find(({ untilMs }) => nowMs % periodMs < untilMs)?.amount;
 }
 
-/** The first annotation that cannot be read, in words. */
+/** Returns an error message for the first invalid usage annotation, if any. */
 export function usageMistake({ metadata }: Readonly<Pod>): string | undefined {
   const keys = Object.values(usagePrefixes).flatMap((prefix) => [`${prefix}cpu`, `${prefix}memory`]);
   const wrong = keys.find((key) => amountAt(metadata?.annotations?.[key] ?? "0", 0) === undefined);
   return wrong && `${wrong} must be a quantity such as "500m", or steps such as "2 for 1m, 100m for 5m"`;
 }
 
-/** A user's function, whose mistakes cost one pod its metrics and are reported. */
+/** Wraps a user's usage function, so that an error is reported and affects only that pod's metrics. */
 export function checkedUsage(
   usageOf: UsageFunction,
   report: (pod: Readonly<Pod>, mistake: string) => void,
@@ -56,7 +56,7 @@ export function checkedUsage(
 /**
  * Computes the meters of each simulated node. A pod's containers get equal shares; a pod with an invalid annotation has
  * no metrics.
- * @param pods any that run
+ * @param pods all running pods
  */
 export function simulateMeters(
   nodes: readonly string[],
@@ -78,10 +78,10 @@ export function simulateMeters(
       const { metadata, spec } = pod;
       const onNode = meters.get(spec?.nodeName ?? "");
       if (spec === undefined || onNode === undefined) continue;
-      const said = (key: string) =>
+      const annotatedAmount = (key: string) =>
         amounts.getOrInsertComputed(metadata?.annotations?.[key] ?? "0", (text) => amountAt(text, nowMs) ?? NaN);
       const used = (what: string) =>
-        said(usagePrefixes.each + what) + said(usagePrefixes.shared + what) / siblings.length;
+        annotatedAmount(usagePrefixes.each + what) + annotatedAmount(usagePrefixes.shared + what) / siblings.length;
       const { cores, memoryBytes: bytes } = usageOf?.({ pod, nowMs, replicas: siblings.length }) ??
         { cores: used("cpu"), memoryBytes: used("memory") };
       if (Number.isNaN(cores + bytes)) continue;

@@ -14,7 +14,7 @@ export interface Meter {
   cpuSeconds?: number;
   memoryBytes?: number;
   startedAt?: number;
-  /** Absent until there are two readings of one run. */
+  /** Undefined until there are two readings from the same container instance. */
   usage?: Usage | undefined;
 }
 
@@ -32,7 +32,7 @@ const fields = new Map<string, "cpuSeconds" | "memoryBytes" | "startedAt">([
   ["container_start_time_seconds", "startedAt"],
 ]);
 
-/** The meters after one more answer of `/metrics/resource`. What that no longer names is forgotten. */
+/** Updates the meters from a `/metrics/resource` scrape, dropping containers that it no longer lists. */
 export function readMeters(samples: readonly Sample[], before: NodeMeters | undefined): NodeMeters {
   const node: Meter = { atMs: 0 };
   const pods = new Map<string, Map<string, Meter>>();
@@ -52,9 +52,7 @@ export function readMeters(samples: readonly Sample[], before: NodeMeters | unde
   return { node, pods };
 }
 
-/**
- * Sums the usage of all containers, or returns nothing if one lacks it: an autoscaler would take a part for the whole.
- */
+/** Sums the containers' usage. Returns undefined if any is missing, since a partial sum would mislead autoscalers. */
 export function totalOf(containers: ReadonlyMap<string, Readonly<Meter>>): Usage | undefined {
   const all = [...containers.values()].flatMap(({ usage }) => usage ?? []);
   if (all.length === 0 || all.length < containers.size) return undefined;
@@ -66,7 +64,7 @@ function usageBetween(before: Meter | undefined, now: Meter): Usage | undefined 
   if (before?.cpuSeconds === undefined || cpuSeconds === undefined || memoryBytes === undefined) return undefined;
   if (before.startedAt !== now.startedAt || cpuSeconds < before.cpuSeconds) return undefined;
   const windowMs = atMs - before.atMs;
-  // Kubelets repeat a reading until they take another: upstream's for ten seconds and more.
+  // Kubelets repeat a sample until they take a new one, which upstream can take ten seconds or more.
   if (windowMs <= 0) return before.usage;
   return { atMs, windowMs, cores: (cpuSeconds - before.cpuSeconds) * 1000 / windowMs, memoryBytes };
 }

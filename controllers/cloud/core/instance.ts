@@ -1,4 +1,4 @@
-/** This module copies a cloud's facts about a machine into its Node (KEP-2392). */
+/** Copies a cloud instance's metadata to its Node (KEP-2392). */
 import { uninitializedTaint } from "../../../api/cloud.ts";
 import type { Node, Taint } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
@@ -8,7 +8,7 @@ import { type Action, eventsFor } from "../../core/action.ts";
 export interface Instance {
   /** The name of the instance's Node. */
   readonly name: string;
-  /** Begins with the cloud's name and `://`. */
+  /** The provider ID, which starts with the cloud's name and `://`. */
   readonly providerId: string;
   readonly type: string;
   readonly region: string;
@@ -27,7 +27,7 @@ export function taintOf({ spec }: Readonly<Node>, key: string): Taint | undefine
   return spec?.taints?.find((taint) => taint.key === key);
 }
 
-/** Once: labels that the node has already, or is given later, are its user's. */
+/** Initializes a node once. Labels that it already has, or gets later, belong to the user and are kept. */
 export function initializeNode(node: Readonly<Node>, instance: Instance): Action[] {
   const { providerID, taints = [] } = node.spec ?? {};
   if (providerID && taintOf(node, uninitializedTaint.key) === undefined) return [];
@@ -42,7 +42,7 @@ export function initializeNode(node: Readonly<Node>, instance: Instance): Action
   return [{ kind: "patch", info: nodes, object: node, patch, done }];
 }
 
-/** For a node that is not ready and whose machine is gone. */
+/** Deletes a node that is not ready and whose instance no longer exists. */
 export function forgetNode(node: Readonly<Node>): Action[] {
   const message = "Deleting node {name} because it does not exist in the cloud provider";
   const done = eventsFor(nodes, node)("Normal", "DeletingNode", message);

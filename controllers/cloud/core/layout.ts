@@ -1,17 +1,17 @@
-/** A cluster as it might become. Whether a pod fits is the scheduler's to say. */
+/** Simulates changes to the cluster, using the scheduler's filters to decide whether pods fit. */
 import type { DaemonSet, Node, Pod } from "../../../api/gen/types.ts";
 import { controllerOf, podRequests } from "../../../api/pods.ts";
 import { milliValue, parseMilli } from "../../../api/quantity.ts";
 import { daemonPod, placementOf, verdictOn } from "../../core/daemon_pods.ts";
 import { type Instance, labelsOf } from "./instance.ts";
 
-/** The scheduler's filters over nodes and pods that are only supposed. */
+/** Runs the scheduler's filters on hypothetical nodes and pods. */
 export interface Fit {
   setNode(node: Readonly<Node>): void;
   removeNode(name: string): void;
-  /** Moves the pod there; null: off its node. */
+  /** Assigns the pod to `node`, or unassigns it if `node` is null. */
   place(pod: Readonly<Pod>, node: string | null): void;
-  /** Why a pod that is not placed does not fit a node; empty where it does. Good until the next change. */
+  /** Returns a function that lists why an unassigned pod does not fit a node. It is valid until the next change. */
   filterRunner(pod: Readonly<Pod>): (node: string) => readonly string[];
 }
 
@@ -21,17 +21,20 @@ export interface Template {
   readonly allocatable: Readonly<Record<string, string>>;
 }
 
-/** Without what somebody gave this one node: a new one would not have it, and the pod that it was made for would stay Pending. */
+/**
+ * Builds a template from a node, omitting custom labels and resources: a new node would lack them, and the pod that
+ * triggered the scale-up would stay Pending.
+ */
 export function templateOf({ metadata, status }: Readonly<Node>): Template {
-  const only = (fields: Readonly<Record<string, string>> = {}, keys: RegExp) =>
+  const pickKeys = (fields: Readonly<Record<string, string>> = {}, keys: RegExp) =>
     Object.fromEntries(Object.entries(fields).filter(([key]) => keys.test(key)));
   return {
-    labels: only(metadata?.labels, /^(beta\.)?kubernetes\.io\/(os|arch)$/),
-    allocatable: only(status?.allocatable, /^(cpu|memory|pods|ephemeral-storage)$/),
+    labels: pickKeys(metadata?.labels, /^(beta\.)?kubernetes\.io\/(os|arch)$/),
+    allocatable: pickKeys(status?.allocatable, /^(cpu|memory|pods|ephemeral-storage)$/),
   };
 }
 
-/** The larger of the shares of CPU and memory that pods request. */
+/** Returns the fraction of allocatable CPU or memory that the pods request, whichever is larger. */
 export function shareOf(pods: readonly Readonly<Pod>[], allocatable: Template["allocatable"] = {}): number {
   const requests = pods.map(podRequests);
   return Math.max(...["cpu", "memory"].map((resource) => {
@@ -45,7 +48,7 @@ export class Layout {
   readonly #daemonSets: readonly Readonly<DaemonSet>[];
   readonly #names: string[] = [];
   readonly #pods = new Map<string, Set<Readonly<Pod>>>();
-  /** Where the last pod fitted: the next one looks there first, and not at all the full nodes before it. */
+  /** The index of the node that took the last pod. The next search starts there, to skip full nodes. */
   #last = 0;
 
   constructor(fit: Fit, daemonSets: readonly Readonly<DaemonSet>[]) {
@@ -65,7 +68,7 @@ export class Layout {
     for (const pod of pods) this.put(pod, name);
   }
 
-  /** The node that a machine will be, with the daemons that it will have. @param pods that are there already */
+  /** Adds the future node of an instance, with its DaemonSet pods. @param pods the pods already assigned to it */
   expect(instance: Instance, template: Template, pods: readonly Readonly<Pod>[] = []): void {
     const { name } = instance;
     const labels = { ...template.labels, ...labelsOf(instance), "kubernetes.io/hostname": name };
@@ -80,7 +83,7 @@ export class Layout {
     }
   }
 
-  /** With its pods. */
+  /** Removes a node and its pods. */
   remove(name: string): void {
     for (const pod of this.podsOn(name)) this.take(pod, name);
     this.#pods.delete(name);
@@ -102,7 +105,7 @@ export class Layout {
     return this.#fit.filterRunner(pod)(name);
   }
 
-  /** Puts the pod on some node that it fits. @returns which; undefined: there is none */
+  /** Places the pod on a node where it fits. Returns the node's name, or undefined if there is none. */
   settle(pod: Readonly<Pod>): string | undefined {
     const objections = this.#fit.filterRunner(pod);
     for (let i = 0; i < this.#names.length; i++) {

@@ -1,4 +1,4 @@
-/** One round of the cluster autoscaler. Since when a node is unneeded, or leaving, is in its taints: a new process goes on from there. */
+/** One round of the cluster autoscaler. Node state is stored in taints, so that it survives a restart. */
 import { uninitializedTaint } from "../../../api/cloud.ts";
 import type { DaemonSet, Node, Pod, Taint } from "../../../api/gen/types.ts";
 import { isPodActive, isPodTerminal } from "../../../api/pods.ts";
@@ -11,16 +11,16 @@ import { type Fit, Layout } from "./layout.ts";
 import { type BudgetsOf, endsWithNode, planShrinking, scaleDownBlocker } from "./scale_down.ts";
 import { type Growth, needsScaleUp, planGrowth, type PoolView } from "./scale_up.ts";
 
-/** The value of both is when they were set, in seconds since the epoch. */
+/** The value of each taint is the time it was set, in seconds since the epoch. */
 export const unneededTaint: Taint = { key: "DeletionCandidateOfClusterAutoscaler", effect: "PreferNoSchedule" };
 export const leavingTaint: Taint = { key: "ToBeDeletedByClusterAutoscaler", effect: "NoSchedule" };
 
 export interface ScalingTimers {
-  /** Changes are gathered for this long (--scan-interval). */
+  /** Changes are batched for this long (--scan-interval). */
   readonly scanMs: number;
-  /** A node goes when it has been unneeded, and no node has come, for this long. */
+  /** A node is removed once it has been unneeded for this long, and no node was added in that time. */
   readonly unneededMs: number;
-  /** A machine may take this long to become a ready node, and a node to be emptied. */
+  /** The timeout for a machine to become a ready node, and for a node to drain. */
   readonly patienceMs: number;
 }
 
@@ -31,23 +31,23 @@ export interface RoundView {
   readonly pods: readonly Readonly<Pod>[];
   readonly daemonSets: readonly Readonly<DaemonSet>[];
   readonly budgetsOf: BudgetsOf;
-  /** For how long a machine has been seen without a Node. */
+  /** Returns how long a machine has been without a Node. */
   missedForMs(name: string): number;
 }
 
 export interface Round {
   readonly growth: Growth;
-  /** On taints. */
+  /** The taint updates and their events. */
   readonly actions: Action[];
   readonly evicted: Readonly<Pod>[];
   readonly removed: string[];
   /** A readable state for every machine. */
   readonly states: Record<string, string>;
-  /** Nothing waits for time to pass. */
+  /** True if no timer is pending. */
   isAtRest: boolean;
 }
 
-/** A machine's node, and the pods that must leave before it goes. */
+/** A machine's node, with the pods that must be evicted before it is removed. */
 interface Member {
   readonly name: string;
   readonly node: Readonly<Node>;
@@ -77,7 +77,7 @@ export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now:
     const node = nodes.get(name);
     const waitedMs = node === undefined ? view.missedForMs(name) : ageOf(node, time);
     if (waitedMs < timers.patienceMs && (node === undefined || !hasArrived(node))) {
-      // Or the pods that it was made for would get another one in every round.
+      // Count a starting machine as capacity, or its pods would trigger another scale-up in every round.
       layout.expect(instance, pool.template, pods.get(name));
       nodes.delete(name);
       states[name] = "starting";
@@ -91,7 +91,7 @@ export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now:
   const spare = members.length - pool.min;
   const leaving = members.filter(({ node }) => taintOf(node, leavingTaint.key) !== undefined);
   for (const { name, node } of members) states[name] = isNodeReady(node) ? "ready" : "not ready";
-  for (const [i, member] of leaving.entries()) seeOff(round, member, i < spare, timers, time);
+  for (const [i, member] of leaving.entries()) drainAndRemove(round, member, i < spare, timers, time);
   if (!round.isAtRest) return round;
   const ready = members.filter(({ node }) => isNodeReady(node));
   const needed = planShrinking(ready.map(({ node }) => node), ready.length - pool.min, view.budgetsOf, layout);
@@ -99,8 +99,8 @@ export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now:
   return round;
 }
 
-/** Evicts a leaving node's pods and then gives up its machine, or calls the whole off. */
-function seeOff(round: Round, member: Member, isSpare: boolean, timers: ScalingTimers, time: RoundTime): void {
+/** Drains a node that is marked for deletion and then removes its machine, or cancels the scale-down. */
+function drainAndRemove(round: Round, member: Member, isSpare: boolean, timers: ScalingTimers, time: RoundTime): void {
   const { name, node, guests } = member;
   const isOverdue = guests.length > 0 && taintedForMs(node, leavingTaint, time) >= timers.patienceMs;
   const obstacle = !isSpare ? "the pool is at its minimum" : isOverdue ? "pods remain" : scaleDownBlocker(node, guests);
@@ -108,12 +108,12 @@ function seeOff(round: Round, member: Member, isSpare: boolean, timers: ScalingT
   round.states[name] = "leaving";
   if (obstacle !== undefined) {
     const event = eventsFor(nodesInfo, node)("Warning", "ScaleDownFailed", `failed to drain the node: ${obstacle}`);
-    round.actions.push(mark(node, null, time.now), { kind: "announce", event });
+    round.actions.push(setAutoscalerTaint(node, null, time.now), { kind: "announce", event });
   } else if (guests.length === 0) round.removed.push(name);
   else round.evicted.push(...guests.filter((pod) => isPodActive(pod) && pod.spec?.nodeName === name));
 }
 
-/** Among the nodes that have been unneeded for long enough, all empty ones leave, or else one that is not empty. */
+/** Taints unneeded nodes. Of those unneeded for long enough, marks all empty ones for deletion, or else one other. */
 function markUnneeded(
   round: Round,
   members: readonly Member[],
@@ -128,19 +128,19 @@ function markUnneeded(
     round.states[name] = isUnneeded ? "unneeded" : `needed: ${needed.get(name)}`;
     if (isUnneeded) round.isAtRest = false;
     if (isUnneeded !== (taintOf(node, unneededTaint.key) !== undefined)) {
-      round.actions.push(mark(node, isUnneeded ? unneededTaint : null, time.now));
+      round.actions.push(setAutoscalerTaint(node, isUnneeded ? unneededTaint : null, time.now));
     } else if (isUnneeded && taintedForMs(node, unneededTaint, time) >= unneededMs) due.push(member);
   }
   if (members.some(({ node }) => ageOf(node, time) < unneededMs)) return;
   const empty = due.filter(({ guests }) => guests.length === 0);
   for (const { node } of empty.length > 0 ? empty : due.slice(-1)) {
     const event = eventsFor(nodesInfo, node)("Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
-    round.actions.push(mark(node, leavingTaint, time.now), { kind: "announce", event });
+    round.actions.push(setAutoscalerTaint(node, leavingTaint, time.now), { kind: "announce", event });
   }
 }
 
-/** Leaves the node with that one of our two taints, or with neither. */
-function mark(node: Readonly<Node>, taint: Taint | null, now: number): Action {
+/** Replaces the node's autoscaler taints with `taint`, or removes them if it is null. */
+function setAutoscalerTaint(node: Readonly<Node>, taint: Taint | null, now: number): Action {
   const taints = (node.spec?.taints ?? []).filter(({ key }) => key !== unneededTaint.key && key !== leavingTaint.key);
   if (taint !== null) taints.push({ ...taint, value: String(Math.ceil(now / 1_000)) });
   return { kind: "patch", info: nodesInfo, object: node, patch: { spec: { taints } } };

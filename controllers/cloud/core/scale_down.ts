@@ -1,7 +1,4 @@
-/**
- * This module finds the nodes that a cluster can do without, by the rules and annotations of kubernetes/autoscaler's
- * cluster-autoscaler/FAQ.md.
- */
+/** Finds unneeded nodes, following the rules and annotations in kubernetes/autoscaler's cluster-autoscaler/FAQ.md. */
 import type { Node, Pod, PodDisruptionBudget } from "../../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
 import { controllerOf, isMirrorPod, isPodActive } from "../../../api/pods.ts";
@@ -9,7 +6,7 @@ import { type Layout, shareOf } from "./layout.ts";
 import { isExpendable } from "./scale_up.ts";
 
 const prefix = "cluster-autoscaler.kubernetes.io";
-/** A node whose pods request this much of it stays (--scale-down-utilization-threshold). */
+/** A node whose pods request at least this fraction is kept (--scale-down-utilization-threshold). */
 const busyShare = 0.5;
 
 export type BudgetsOf = (namespace: string) => readonly Readonly<PodDisruptionBudget>[];
@@ -22,17 +19,17 @@ function mustMove(pod: Readonly<Pod>): boolean {
   return isPodActive(pod) && !endsWithNode(pod) && !isExpendable(pod);
 }
 
-/** Why a node stays however much capacity there is elsewhere. */
+/** Returns the reason, if any, that a node cannot be removed regardless of spare capacity. */
 export function scaleDownBlocker(node: Readonly<Node>, pods: readonly Readonly<Pod>[]): string | undefined {
   if (node.metadata?.annotations?.[`${prefix}/scale-down-disabled`] === "true") return "scale-down is disabled";
   for (const pod of pods.filter(mustMove)) {
-    const loss = lossOf(pod);
+    const loss = evictionBlocker(pod);
     if (loss !== undefined) return `${named(pod)} ${loss}`;
   }
   return undefined;
 }
 
-function lossOf({ metadata, spec }: Readonly<Pod>): string | undefined {
+function evictionBlocker({ metadata, spec }: Readonly<Pod>): string | undefined {
   const isSafe = metadata?.annotations?.[`${prefix}/safe-to-evict`];
   if (isSafe === "true") return undefined;
   if (isSafe === "false") return "is not safe to evict";
@@ -45,9 +42,9 @@ function lossOf({ metadata, spec }: Readonly<Pod>): string | undefined {
 }
 
 /**
- * Takes nodes out of `layout`, the emptiest first, and moves their pods: no two count on the same capacity, or on each other.
- * @param spare how many may go
- * @returns why each of the others stays, by name
+ * Simulates removing nodes, emptiest first. Pods are moved in `layout`, so that no capacity is counted twice.
+ * @param spare the maximum number of nodes to remove
+ * @returns the reason that each remaining node is needed, by name
  */
 export function planShrinking(
   nodes: readonly Readonly<Node>[],
@@ -81,7 +78,7 @@ function budgetVeto(pods: readonly Readonly<Pod>[], budgetsOf: BudgetsOf): strin
   return held && `${named(held)} is held by a disruption budget`;
 }
 
-/** All or nothing. @returns why nothing */
+/** Moves all of a node's pods to other nodes. If one does not fit, rolls back and returns the reason. */
 function vacate(node: Readonly<Node>, layout: Layout): string | undefined {
   const name = node.metadata?.name ?? "";
   const pods = layout.podsOn(name);

@@ -1,11 +1,11 @@
-/** This module finds the machines that Pending pods need: first fit, the largest pods first. */
+/** Finds the machines that Pending pods need, by first-fit-decreasing bin packing. */
 import type { Pod } from "../../../api/gen/types.ts";
 import { controllerOf, isPodActive, podCondition } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import type { Instance } from "./instance.ts";
 import { type Layout, shareOf, type Template } from "./layout.ts";
 
-/** Below this priority a pod gets no machine and keeps none (--expendable-pods-priority-cutoff). */
+/** Pods below this priority neither trigger scale-up nor block scale-down (--expendable-pods-priority-cutoff). */
 const expendableBelow = -10;
 
 export interface PoolView {
@@ -18,9 +18,9 @@ export interface PoolView {
 
 export interface Growth {
   readonly added: readonly string[];
-  /** Pods that fit once those are there. */
+  /** The pods that will fit once the machines are added. */
   readonly helped: readonly Readonly<Pod>[];
-  /** Pods that no machine helps, and why. */
+  /** The pods that a new machine would not help, with the reason. */
   readonly refused: ReadonlyMap<Readonly<Pod>, string>;
 }
 
@@ -28,13 +28,13 @@ export function isExpendable({ spec }: Readonly<Pod>): boolean {
   return (spec?.priority ?? 0) < expendableBelow;
 }
 
-/** The scheduler has given up on it, and preempts nothing for it either. */
+/** Returns whether a pod is unschedulable, is not waiting for preemption, and may trigger a scale-up. */
 export function needsScaleUp(pod: Readonly<Pod>): boolean {
   return !pod.spec?.nodeName && !pod.status?.nominatedNodeName && isPodActive(pod) && !isExpendable(pod) &&
     podCondition(pod, "PodScheduled")?.reason === "Unschedulable" && controllerOf(pod.metadata)?.kind !== "DaemonSet";
 }
 
-/** Leaves the new nodes and the pods that fitted in `layout`. */
+/** Plans a scale-up, and adds the new nodes and the placed pods to `layout`. */
 export function planGrowth(pool: PoolView, pending: readonly Readonly<Pod>[], layout: Layout): Growth {
   const added = new Set<string>();
   const helped: Readonly<Pod>[] = [];
@@ -45,7 +45,7 @@ export function planGrowth(pool: PoolView, pending: readonly Readonly<Pod>[], la
     size: pool.instances.filter((each) => each.zone === zone).length,
   }));
 
-  /** Adds a machine in the smallest zone to which nothing is objected. @returns why there is none */
+  /** Adds a machine in the smallest zone that passes the filters. Returns the reason if no zone does. */
   function grow(objectionsTo: (name: string) => readonly string[]): string | undefined {
     const reasons: string[] = [];
     const canGrow = pool.instances.length + added.size < pool.max;
@@ -69,12 +69,12 @@ export function planGrowth(pool: PoolView, pending: readonly Readonly<Pod>[], la
 
   for (let size = pool.instances.length; size < pool.min; size++) grow(() => []);
   for (const pod of inPackingOrder(pending, pool.template)) {
-    let refusal = refusedKinds.get(kindOf(pod));
+    let refusal = refusedKinds.get(equivalenceKeyOf(pod));
     let node = refusal === undefined ? layout.settle(pod) : undefined;
     if (node === undefined) refusal ??= grow((name) => layout.objections(pod, name));
     if (refusal !== undefined) {
       refused.set(pod, refusal);
-      refusedKinds.set(kindOf(pod), refusal);
+      refusedKinds.set(equivalenceKeyOf(pod), refusal);
       continue;
     }
     node ??= layout.settle(pod);
@@ -88,8 +88,8 @@ function inPackingOrder(pods: readonly Readonly<Pod>[], { allocatable }: Templat
     .sort((a, b) => b.priority - a.priority || b.share - a.share).map(({ pod }) => pod);
 }
 
-/** The same for pods that are alike to the scheduler: of thousands that fit nowhere, one is tried. */
-function kindOf(pod: Readonly<Pod>): unknown {
+/** Returns a key shared by pods that schedule identically, so that only one of many unschedulable ones is tried. */
+function equivalenceKeyOf(pod: Readonly<Pod>): unknown {
   const owner = controllerOf(pod.metadata);
   const hasClaims = claimKeysOf(pod).length > 0 || pod.spec?.resourceClaims !== undefined;
   return !hasClaims && (owner?.kind === "ReplicaSet" || owner?.kind === "Job") ? owner.uid : pod;

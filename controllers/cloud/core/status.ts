@@ -1,4 +1,4 @@
-/** The autoscaler's ConfigMap: it tells people why each node stays, and remembers what a node is like while there is none. */
+/** The ConfigMap that reports why each node is kept, and stores the node template for when the pool is empty. */
 import type { ConfigMap } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import { tryParseQuantity } from "../../../api/quantity.ts";
@@ -24,7 +24,7 @@ export function writeStatus(present: Readonly<ConfigMap> | undefined, pool: Pool
   return [{ kind: "patch", info: configMaps, object: present, patch: { data } }];
 }
 
-/** Undefined where the ConfigMap is gone or was spoilt. */
+/** Reads the stored node template. Returns undefined if the ConfigMap is missing or corrupt. */
 export function rememberedTemplate(status: Readonly<ConfigMap> | undefined): Template | undefined {
   const allocatable = fromLines(status?.data?.["allocatable"]);
   const isWhole = "pods" in allocatable && Object.values(allocatable).every(tryParseQuantity);
