@@ -1,15 +1,15 @@
-/** One header as it came: the name in whichever case, the value as bytes, a character each. */
+/** A header as received. The name keeps its case, and the value is latin1 (one character per byte). */
 export type HeaderLine = readonly [name: string, value: string];
 
 const listKey = Object.getOwnPropertySymbols(new Headers()).find(({ description }) => description === "header list");
 
 /**
- * A request's header lines, each by itself. The web's Headers join lines of one name with ", ", which cannot be undone
- * where a value has a comma of its own; where that decides who somebody is, the lines are needed, and Deno's keep them
- * (2.9.6). A Request made of another's Headers has lost them. Null: this Deno keeps them elsewhere.
+ * Returns the raw header lines from the internals of Deno 2.9.6, or null if this version stores them elsewhere.
+ * Authentication needs them because Headers joins repeated names with ", ", which is ambiguous if a value contains a
+ * comma. A Request built from another's Headers no longer has the raw lines.
  */
 export function headerLines(headers: Headers): readonly HeaderLine[] | null {
-  // Until somebody asks for more than one header, those of a served request are not there yet.
+  // Deno loads a served request's headers lazily, and this call forces the load.
   headers.has("host");
   const list: unknown = listKey === undefined ? null : Reflect.get(headers, listKey);
   return Array.isArray(list) && list.every(isLine) ? list : null;
@@ -20,8 +20,8 @@ function isLine(line: unknown): line is HeaderLine {
 }
 
 /**
- * Whether the name of any header begins with `prefix`, which is in lower case. For every request: the web's own iterators
- * first sort and join all headers, this looks at the lines as they are.
+ * Whether any header name starts with the lower-case `prefix`. This runs for every request, so it scans the raw lines:
+ * iterating over Headers would first sort and join them.
  */
 export function hasNameWith(headers: Headers, prefix: string): boolean {
   const lines = headerLines(headers);

@@ -1,4 +1,4 @@
-/** The effects that reading a user's kubeconfig needs. `platform/node/` has them, for Node and Deno. */
+/** The host operations needed to read a kubeconfig. `platform/node/` implements them for Node and Deno. */
 export interface KubeconfigHost {
   /** The files that kubectl would read: those of `KUBECONFIG`, or `~/.kube/config`. */
   defaultPaths(): string[];

@@ -1,87 +1,89 @@
-/** The largest frame a frame connection carries, bytes; a longer announced length closes the connection. */
+/** The largest frame on a frame connection. A larger length prefix closes the connection. */
 export const maxFrameBytes = 64 * 1024 * 1024;
 /**
- * Frames up to this size are copied into one write with their neighbours; larger ones are written on their own, which
- * wakes the reader twice. Above one append of a busy leader (the core's maxAppendBytes).
+ * Frames up to this size are coalesced into one write. A larger one is written separately from its header, which wakes
+ * the reader twice. The limit exceeds a Raft leader's largest append (`maxAppendBytes`).
  */
 export const maxCoalescedFrameBytes = 320 * 1024;
-/** The size of one read from a frame connection, bytes. */
+/** The read buffer size of a frame connection. */
 export const readBufferBytes = 256 * 1024;
-/** The same until a read has filled it: most connections to a supervisor only ever carry a few hundred bytes. */
+/** The initial read buffer size, used until a read fills it. Most supervisor connections carry very little data. */
 export const firstReadBufferBytes = 16 * 1024;
-/** How long a frame connection that was closed on purpose may take to hand its queue to the kernel. */
+/** How long a frame connection may take to flush its queue after `close()`. */
 export const closeFlushMs = 1000;
-/** A frame connection is closed when a write takes this long, beyond the time that its bytes need at the slowest rate. */
+/** A frame connection closes if a write takes `stalledWriteMs` longer than it would at `slowestBytesPerMs`. */
 export const stalledWriteMs = 20_000;
 export const slowestBytesPerMs = 10;
-/** How long a client that reads slowly may take for the last bytes of a TLS connection that the server has closed. */
+/** How long a slow client may take to read the remaining data after the server closes a TLS connection. */
 export const slowReaderMs = 30_000;
-/** The head of a request that asks to be upgraded, or of the answer; and what is kept of the text of a refusal. */
+/** Size limits for the head of an upgrade request or response, and for the body of a rejected upgrade. */
 export const maxUpgradeHeadBytes = 64 * 1024;
 export const maxRefusalBytes = 64 * 1024;
-/** How long a client may take for a request's head, and between two requests on one connection; kube-apiserver's. */
+/** The read header timeout and the idle timeout of HTTP connections, both as in kube-apiserver. */
 export const requestHeadMs = 32_000;
 export const idleConnectionMs = 90_000;
-/** How long an idle HTTP/2 connection stays open after it has been told to go: requests that crossed that word are not lost. */
+/** How long an idle HTTP/2 connection stays open after GOAWAY, so that requests in flight are not lost. */
 export const goAwayMs = 1000;
-/** How often a request is sent again that servers on their way out have not looked at. */
+/** The most retries of a request that a draining server did not process. */
 export const maxSentAway = 4;
-/** How long a short body that is gathered before its handler sees the request may take; kube-apiserver's --request-timeout. */
+/** The timeout for a short body that is buffered before its handler runs; kube-apiserver's --request-timeout. */
 export const gatheredBodyMs = 60_000;
-/** Bytes of an upgraded connection that wait for their reader. */
+/** The unread bytes at which an upgraded connection applies backpressure. */
 export const maxUnreadUpgradedBytes = 256 * 1024;
-/** Certificates of one client, its own and its issuers', that are looked at. */
+/** The most certificates examined in a client's chain. */
 export const maxChainLength = 8;
 /** How long a TLS handshake may take before the socket is dropped. */
 export const handshakeTimeoutMs = 10_000;
 /** How long a server may take to accept a WebSocket. */
 export const webSocketOpenMs = 60_000;
-/** How long a closing HTTP listener waits for handlers that have not answered yet. */
+/** How long a closing HTTP listener waits for running handlers. */
 export const drainMs = 500;
-/** How long a closing HTTP listener leaves the last answers to reach the wire. */
+/** How long a closing HTTP listener waits for the last responses to be flushed. */
 export const lingerMs = 20;
 /**
- * Requests that one pooled HTTP connection carries at once. Deno.serve opens at most 200 HTTP/2 streams a connection,
- * and the client lets the 201st wait without an error, so a client opens another connection well before that.
+ * The most concurrent requests per pooled HTTP connection. It is well below Deno.serve's limit of 200 streams, beyond
+ * which a request hangs without an error.
  */
 export const maxStreamsPerConnection = 100;
-/** HTTP connections of one client to one origin; beyond them fetch rejects. */
+/** The most connections from one HTTP client to one origin. Beyond that, `fetch` rejects. */
 export const maxConnectionsPerClient = 256;
-/** Origins whose links one client remembers; a further one is looked up each time. */
+/** The most origins for which a client caches the fault-injection link. */
 export const maxKnownOrigins = 1024;
 /**
- * How long the source of a closed back connection may not carry another identity: a request that the old
- * connection left in the server's buffer must not be taken for one of the new connection's.
+ * How long the TLS proxy avoids reusing a closed backend connection's source address. Otherwise a request left in the
+ * server's buffer could be attributed to the new connection's client.
  */
 export const sourceQuarantineMs = 5000;
-/** Tries to get a back connection from a source that is not in quarantine. */
+/** The most attempts to open a backend connection from a source address that is not quarantined. */
 export const maxBackDials = 64;
-/** Bytes that a WebSocket channel holds back until its handshake is done. */
+/** The most bytes that a WebSocket channel queues before its handshake completes. */
 export const maxPendingWebSocketBytes = 1024 * 1024;
 /** Distinct label sets that one metric keeps; later ones are counted together under `overflow="true"`. */
 export const maxSeriesPerMetric = 2000;
-/** Datagrams of one socket that the kernel has not taken yet; later ones are dropped. */
+/** The most unsent datagrams per socket. Further ones are dropped. */
 export const maxQueuedDatagrams = 256;
 /** The longest payload of a datagram over IPv4, bytes. */
 export const maxDatagramBytes = 65_507;
-/** Streams that a client may have open on one HTTP/2 connection of an HTTP server; Go's and hyper's servers take as many. */
+/** The most concurrent streams that the HTTP server allows per HTTP/2 connection, as in Go and hyper. */
 export const http2StreamsPerConnection = 200;
-/** Streams that it may reset at once (CVE-2023-44487), twice what it may have open: all watches of a client may end together. */
+/**
+ * The burst limit on stream resets (CVE-2023-44487). It is twice the stream limit, since all watches may end at once.
+ */
 export const http2ResetsAtOnce = 400;
-/** A request body announced to be no longer is gathered before the handler sees the request. */
+/** A request body with at most this content-length is buffered before the handler runs. */
 export const http2GatheredBytes = 64 * 1024;
-/** Bytes of one answer that wait for its client before more are asked for. */
+/** The buffered bytes per response at which the server stops reading from the response body. */
 export const http2BufferedBytes = 64 * 1024;
-/** HTTP/2 connections that one gRPC server has open; later ones are closed at once. */
+/** The most connections per gRPC server. Further ones are closed immediately. */
 export const maxHttp2Connections = 4_096;
-/** Spans that wait for the disk; more are dropped and counted. And how many of them make a line. */
+/** The most spans queued for writing (further ones are dropped and counted), and the most spans per line. */
 export const maxWaitingSpans = 4_096;
 export const maxTraceBatchSpans = 512;
-/** A file of traces that has grown beyond this is put aside, in the place of the one before it. */
+/** A trace file is rotated at this size. Only one old file is kept. */
 export const maxTraceFileBytes = 32 * 1024 * 1024;
-/** A client hands an answer of up to so many bytes over whole; a longer one as it comes. */
+/** The client buffers a response of up to this size, and streams larger ones. */
 export const http2GatheredAnswerBytes = 1024 * 1024;
-/** How a log counts the lines that repeat (log_repeats.ts). */
+/** Settings for suppressing repeated log lines (log_repeats.ts). */
 export const logRepeatLimits = {
   /** Lines of one series that are written before the rest is counted. */
   lines: 20,
@@ -89,12 +91,12 @@ export const logRepeatLimits = {
   firstCountMs: 60_000,
   secondCountMs: 600_000,
   laterCountsMs: 3_600_000,
-  /** A series ends after so long without a line. It is above the longest back-off, the kubelet's five minutes. */
+  /** A series ends after this long without a line. This exceeds the longest back-off, the kubelet's five minutes. */
   quietMs: 360_000,
   sweepMs: 10_000,
-  /** Series that are remembered: in all, and for one warning or error. */
+  /** The most series tracked in total, and per warning or error message. */
   series: 256,
   seriesPerMessage: 16,
-  /** Lines that begin with so many equal characters are equal. */
+  /** Lines are compared by this many leading characters only. */
   comparedChars: 1_024,
 } as const;

@@ -11,13 +11,13 @@ export interface LogOptions {
   readonly level: LogLevel;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
-  /** Times the counts of repeated lines. Default: `now`. */
+  /** The clock that schedules the counts of repeated lines. Default: `now`. */
   readonly monotonic?: () => number;
   readonly sink: (line: string) => void;
 }
 
 /** Converts the values that JSON lacks: an error to its stack, and a bigint to its digits. */
-function plain(_key: string, value: unknown): unknown {
+function jsonReplacer(_key: string, value: unknown): unknown {
   if (value instanceof Error) {
     const text = value.stack ?? String(value);
     return value.cause === undefined ? text : `${text}\ncaused by: ${String(value.cause)}`;
@@ -27,16 +27,16 @@ function plain(_key: string, value: unknown): unknown {
 
 function line(record: Readonly<Record<string, unknown>>): string {
   try {
-    return JSON.stringify(record, plain);
+    return JSON.stringify(record, jsonReplacer);
   } catch (error) {
-    // A cycle in a field must not take down the component that wanted to say something.
+    // A circular field must not crash the component that logs it.
     return JSON.stringify({ level: record.level, msg: record.msg, logError: String(error) });
   }
 }
 
 /**
- * One JSON object a line: time (RFC 3339), level, component, msg, then the fields. Above the level `debug`, a line that
- * repeats is counted ({@linkcode LogRepeats}).
+ * Creates a log that writes one JSON object per line: time (RFC 3339), level, component, msg and fields. Above the
+ * `debug` level, repeated lines are suppressed and counted ({@linkcode LogRepeats}).
  */
 export function createLog(options: LogOptions): Log {
   const { component, now, monotonic = now, sink } = options;
@@ -60,7 +60,7 @@ export function createLog(options: LogOptions): Log {
   return logWith({});
 }
 
-/** Writes the counts of repeated lines when they are due, also while nothing else is logged. It never stops. */
+/** Periodically writes the due counts of repeated lines, even while nothing else is logged. It never stops. */
 export function keepWritingCounts({ log, timers }: Pick<Platform, "log" | "timers">): void {
   timers.schedule(logRepeatLimits.firstCountMs, () => {
     log.writeCounts?.("due");

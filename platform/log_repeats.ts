@@ -7,7 +7,7 @@ export interface LogRecord {
   readonly [field: string]: unknown;
 }
 
-/** Lines that say the same thing. */
+/** A group of log lines that count as repeats of each other. */
 interface Series {
   readonly message: string;
   /** The latest record and its text, which are written with the count. */
@@ -21,10 +21,10 @@ interface Series {
   countAtMs: number;
 }
 
-/** These fields only say how far a back-off has come. */
+/** Matches retry counters and delays, which are ignored when lines are compared. */
 const retryFields = /,"(waitMs|delayMs|attempts?|retries|failures)":[\d.]+/g;
 
-/** Numbers in a problem's fields and sentences vary between attempts. Those in names, such as `store-1`, tell things apart. */
+/** Masks numbers in fields and sentences, which vary between attempts. Numbers in names such as `store-1` are kept. */
 function withoutNumbers(text: string): string {
   return text.replace(/"(?:[^"\\]|\\.)*"|-?\d[\d.e+-]*/g, (token) => {
     return token.startsWith('"') && !token.includes(" ") ? token : token.replace(/[\da-f]*\d[\da-f]*/g, "0");
@@ -32,9 +32,9 @@ function withoutNumbers(text: string): string {
 }
 
 /**
- * Decides which lines of a log are written, so that a lasting fault cannot fill it. A warning or error that repeats is written
- * once, and then as a count. Lines that may be separate events, because they are information or differ in numbers, are
- * counted after the first few.
+ * Suppresses repeated log lines, so that a persistent fault cannot flood the log. A repeated warning or error is
+ * written once and then counted. Lines that may be distinct events (info lines, or lines that differ in numbers) are
+ * counted only after the first few.
  */
 export class LogRepeats {
   /** The least recently seen comes first. */
@@ -55,7 +55,7 @@ export class LogRepeats {
     const message = `${record.level} ${record.msg}`;
     text = text.slice(0, limits.comparedChars).replace(retryFields, "");
     let key = isProblem ? withoutNumbers(text) : text;
-    // A problem of very many objects, or with a new name each time, becomes one series.
+    // A message with too many variants, such as one per object, collapses into a single series.
     const isCrowded = this.#series.has(message) || (this.#seriesOfMessage.get(message) ?? 0) >= limits.seriesPerMessage;
     if (isProblem && isCrowded && !this.#series.has(key)) key = message;
     const known = this.#series.get(key);

@@ -150,10 +150,10 @@ export function createMetrics(): Metrics {
   };
 }
 
-/** `count` bounds of a histogram, each `factor` times the one before. */
+/** Returns `count` histogram bucket bounds, each `factor` times the previous one. */
 export function exponentialBuckets(start: number, factor: number, count: number): number[] {
   return Array.from({ length: count }, (_, i) => start * factor ** i);
 }
 
-/** The bounds that Prometheus's own clients use where none are named, in seconds. */
+/** The default histogram buckets of the Prometheus client libraries, in seconds. */
 export const defaultBuckets: readonly number[] = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];

@@ -1,6 +1,7 @@
 /**
- * Every effect the product has, as interfaces. `platform/deno` is the real world, `platform/sim` the simulated one;
- * both pass `platform/contract.ts`. A shell's factory takes only the parts it uses; none is defaulted to the real one.
+ * Interfaces for all of the product's side effects. `platform/deno` implements them for real and `platform/sim`
+ * simulates them; both pass `platform/contract.ts`. Components take only the parts they use, and never default to the
+ * real one.
  */
 
 import type { Network } from "./network.ts";
@@ -28,7 +29,7 @@ export interface Random {
   uuid(): string;
 }
 
-/** The closed set of disk failures. `cause` keeps the original. */
+/** The kinds of disk failure. The original error is in {@linkcode DiskError}'s `cause`. */
 export type DiskErrorKind = "notFound" | "alreadyExists" | "noSpace" | "permission" | "io";
 
 export class DiskError extends Error {
@@ -40,12 +41,12 @@ export class DiskError extends Error {
   }
 }
 
-/** Nothing is durable before `sync()` returned; a created, renamed or removed name not before `Disk.syncDirectory()`. */
+/** An open file. Data is durable only after `sync()`, and a directory entry only after `Disk.syncDirectory()`. */
 export interface DiskFile {
   readonly path: string;
   /**
-   * Writes all of `bytes` at `offset`; the file grows as needed. Calls on one file are carried out in order. `bytes` are
-   * the callee's until it resolves.
+   * Writes all of `bytes` at `offset`, growing the file as needed. Calls on one file run in order. Do not modify
+   * `bytes` until the promise resolves.
    */
   writeAt(offset: number, bytes: Uint8Array): Promise<void>;
   /** Up to `length` bytes from `offset`; fewer only at the end of the file. */
@@ -58,14 +59,14 @@ export interface DiskFile {
 }
 
 /**
- * Memory that lies on the disk: gone with the process, durable never. Synchronous, for it moves bytes between memory and
- * the page cache, mostly. @throws DiskError
+ * A temporary spill file that disappears with the process. It is synchronous because most calls only touch the page
+ * cache. @throws DiskError
  */
 export interface Scratch {
-  /** @return where `bytes` lie */
+  /** Appends `bytes` and returns their offset. */
   append(bytes: Uint8Array): number;
   read(offset: number, length: number): Uint8Array;
-  /** Gives the space back. */
+  /** Closes the file and frees its space. */
   close(): void;
 }
 
@@ -81,29 +82,29 @@ export interface FileInfo {
   readonly gid: number;
 }
 
-/** Held until released, or until the process ends, however that comes about. */
+/** A file lock, held until it is released or the process exits or crashes. */
 export interface DiskLock {
   /** False once the locked file has been removed, even if another one has taken its path. */
   isCurrent(): Promise<boolean>;
   release(): void;
 }
 
-/** Somebody who is told of changes. */
+/** A handle to stop watching a directory. */
 export interface DiskWatch {
   close(): void;
 }
 
-/** The size and free space of the file system that a path lies on. */
+/** The size and free space of a file system. */
 export interface DiskSpace {
   readonly totalBytes: number;
-  /** For programs without special rights. */
+  /** The space available to unprivileged users. */
   readonly freeBytes: number;
   readonly totalFiles: number;
   readonly freeFiles: number;
 }
 
 export interface Disk {
-  /** @param options.create make the file when it is missing (mode 0600) @param options.truncate empty it first */
+  /** @param options.create creates a missing file with mode 0600 @param options.truncate empties the file */
   open(path: string, options: { create?: boolean; truncate?: boolean }): Promise<DiskFile>;
   readFile(path: string): Promise<Uint8Array>;
   /**
@@ -112,42 +113,44 @@ export interface Disk {
    */
   writeFileAtomic(path: string, bytes: Uint8Array, options?: { isProgram?: boolean }): Promise<void>;
   rename(from: string, to: string): Promise<void>;
-  /** Missing is not an error. */
+  /** Removes `path`. A missing path is not an error. */
   remove(path: string, options?: { recursive?: boolean }): Promise<void>;
-  /** Recursive, mode 0700; existing is not an error. */
+  /** Creates a directory and its parents with mode 0700. An existing directory is not an error. */
   mkdir(path: string): Promise<void>;
   /** Names (not paths) in `path`, sorted by code unit. */
   list(path: string): Promise<string[]>;
   /** Lists only the subdirectories. */
   directories(path: string): Promise<string[]>;
   stat(path: string): Promise<{ size: number; isDirectory: boolean } | null>;
-  /** As `stat`, of the name itself: a symbolic link is not followed. */
+  /** Like `stat`, but does not follow a symbolic link (lstat). */
   inspect(path: string): Promise<FileInfo | null>;
   /** Sets permission bits exactly, whatever the umask. Links are followed. */
   setMode(path: string, mode: number): Promise<void>;
-  /** Links are not followed. An absent id stays. */
+  /** Changes the owner without following links. An omitted ID is left unchanged. */
   setOwner(path: string, owner: { readonly uid?: number; readonly gid?: number }): Promise<void>;
   /**
-   * For a tree that somebody else may change meanwhile: `use` gets a path that leads to this very file, whatever is renamed
-   * or replaced by a link. @param path absolute and normalized @throws {DiskError} when it has a symbolic link in it
+   * Calls `use` with a path that keeps referring to this file, even if another process renames it or swaps in a
+   * symlink.
+   * @param path absolute and normalized
+   * @throws {DiskError} if `path` contains a symbolic link
    */
   pinned<T>(path: string, use: (path: string) => Promise<T>): Promise<T>;
-  /** Makes a symbolic link; what it names need not be there. */
+  /** Creates a symbolic link. The target need not exist. */
   link(target: string, path: string): Promise<void>;
   /** Returns the target of a symbolic link. */
   readLink(path: string): Promise<string>;
   space(path: string): Promise<DiskSpace>;
   syncDirectory(path: string): Promise<void>;
   /**
-   * An advisory lock on the file at `path`, which is made when it is missing; null: somebody else has it, be it another
-   * caller of this process. Any number may share one.
+   * Takes a shared or exclusive advisory lock on `path`, creating the file if needed. Returns null if a conflicting
+   * lock is held, even by this process.
    */
   tryLock(path: string, options: { shared: boolean }): Promise<DiskLock | null>;
-  /** A file without a name on the disk that `directory` is on. @throws DiskError */
+  /** Opens an unlinked temporary file on the file system of `directory`. @throws DiskError */
   openScratch(directory: string): Scratch;
   /**
-   * Calls `changed` soon after something in a directory, not below it, was made, written, renamed or removed, and perhaps
-   * more often. Absent: nobody tells, look from time to time. @throws DiskError
+   * Calls `changed`, possibly spuriously, soon after a direct child of `directory` is created, written, renamed or
+   * removed. If this method is absent, callers must poll. @throws DiskError
    */
   watch?(directory: string, changed: () => void): DiskWatch;
 }
@@ -159,9 +162,9 @@ export interface SpawnOptions {
   readonly cwd: string;
   readonly stdin: "piped" | "null";
   /**
-   * False: the child stays in the group of its parent, `kill` reaches it alone, and the parent may end before it. To start
-   * it takes half a millisecond, where a group costs as much again for every few megabytes of the parent: nothing of that
-   * has to be copied. Absent: true.
+   * Whether the child gets its own process group (default true). If false, `kill` signals only the child, and the
+   * parent may exit first. Spawning then takes 0.5 ms, whereas a group adds as much for every few megabytes of the
+   * parent's memory.
    */
   readonly ownGroup?: boolean;
 }
@@ -178,7 +181,7 @@ export interface ChildProcess {
   readonly stdout: ReadableStream<Uint8Array>;
   readonly stderr: ReadableStream<Uint8Array>;
   readonly exited: Promise<ExitStatus>;
-  /** Signals the child's whole process group, or the child if it has none; one that has gone is not an error. */
+  /** Signals the child's process group, or only the child if it has none. An exited child is not an error. */
   kill(signal: "SIGTERM" | "SIGKILL" | "SIGINT" | "SIGSTOP" | "SIGCONT"): void;
 }
 
@@ -203,42 +206,42 @@ export interface Log {
   info(message: string, fields?: LogFields): void;
   warn(message: string, fields?: LogFields): void;
   error(message: string, fields?: LogFields): void;
-  /** The same log with `fields` on every line. */
+  /** Returns a log that adds `fields` to every line. */
   with(fields: LogFields): Log;
-  /** Writes the counts of lines that were left out as repeats: those that are due, or all before the process ends. */
+  /** Writes the counts of suppressed repeated lines: those that are due, or all of them at shutdown. */
   writeCounts?(which: "due" | "all"): void;
 }
 
 export interface Counter {
   add(by?: number, labels?: Readonly<Record<string, string>>): void;
-  /** The one series of these labels, for what is counted often. */
+  /** Binds the labels in advance, for hot paths. */
   with(labels: Readonly<Record<string, string>>): Pick<Counter, "add">;
 }
 export interface Gauge {
   set(value: number, labels?: Readonly<Record<string, string>>): void;
-  /** The one series of these labels, for what is set often. */
+  /** Binds the labels in advance, for hot paths. */
   with(labels: Readonly<Record<string, string>>): Pick<Gauge, "set">;
-  /** Forgets all series: for labels that name things which come and go. Those handed out by `with` are gone too. */
+  /** Removes all series, including those returned by `with`. Use it when labels name short-lived objects. */
   clear(): void;
 }
 export interface Histogram {
   observe(value: number, labels?: Readonly<Record<string, string>>): void;
-  /** The one series of these labels, for what is observed often. */
+  /** Binds the labels in advance, for hot paths. */
   with(labels: Readonly<Record<string, string>>): Pick<Histogram, "observe">;
 }
 
 /** The content type of {@linkcode Metrics.text}. */
 export const metricsContentType = "text/plain; version=0.0.4; charset=utf-8";
 
-/** Prometheus metrics. Asking twice for one name gives the same metric. */
+/** A registry of Prometheus metrics. Registering a name again returns the same metric. */
 export interface Metrics {
   counter(name: string, help: string): Counter;
   gauge(name: string, help: string): Gauge;
-  /** A counter whose count is kept elsewhere and shown here. */
+  /** Registers a counter that is set from a total maintained elsewhere. */
   counterView(name: string, help: string): Gauge;
   /** @param buckets upper bounds, ascending, without +Inf */
   histogram(name: string, help: string, buckets: readonly number[]): Histogram;
-  /** Calls `collect` before every `text()`: for what is read off something, and costs nothing until somebody asks. */
+  /** Calls `collect` before every `text()`, for values that are computed only when scraped. */
   onCollect(collect: () => void): void;
   /** Text exposition format 0.0.4; a metric that has no series yet is left out. */
   text(): string;
@@ -255,7 +258,7 @@ export interface Platform {
   readonly metrics: Metrics;
 }
 
-/** A running component, as every component's factory returns it. */
+/** A running component, as returned by every component factory. */
 export interface Component {
   /** Resolves when the component serves; rejects when it cannot start. */
   readonly ready: Promise<void>;

@@ -1,13 +1,13 @@
-/** A netlink socket to Linux's packet filter. The kernel works in the caller's own thread: there is nothing to wait for. */
+/** A netlink socket to netfilter. It is synchronous because the kernel handles requests in the calling thread. */
 export interface NetfilterSocket {
   /**
-   * Takes a number that one socket of a network namespace can have, until it is closed or its process dies. Comes before
-   * the first exchange. False: another has it.
+   * Binds a netlink port ID, which acts as a lock within the network namespace until the socket closes. Call it before
+   * the first exchange. Returns false if another socket holds the ID.
    */
   claim(number: number): boolean;
   /** The largest size of one exchange. Ordinary users are bound by `net.core.wmem_max`. */
   readonly maxBytes: number;
-  /** Sends messages, and returns all that is answered. */
+  /** Sends messages and returns all of the kernel's responses. */
   exchange(messages: Uint8Array): Uint8Array;
   close(): void;
 }

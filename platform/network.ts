@@ -8,7 +8,7 @@ export interface PeerIdentity {
   readonly fingerprint?: string;
 }
 
-/** PEM texts. */
+/** A certificate, its key and the CA to trust, all in PEM. */
 export interface TlsIdentity {
   readonly cert: string;
   readonly key: string;
@@ -16,8 +16,8 @@ export interface TlsIdentity {
 }
 
 /**
- * `unix:/path`, `tcp:host:port`. Port 0 asks for any; the listener's `address` tells which.
- * The simulator accepts any name that a simulated host listens on.
+ * `unix:/path` or `tcp:host:port`. Port 0 picks a free port, which the listener's `address` reports. The simulator
+ * accepts any name that a simulated host listens on.
  */
 export type Address = string;
 
@@ -25,7 +25,7 @@ export class NetworkError extends Error {
   override readonly name = "NetworkError";
   /** True when the connection could not be opened: nothing was sent, so even a write may be tried elsewhere. */
   readonly notSent: boolean;
-  /** True when an address could not be bound because somebody else has it. */
+  /** True if binding failed because the address is already in use. */
   readonly addressInUse: boolean;
   constructor(message?: string, options?: ErrorOptions & { notSent?: boolean; addressInUse?: boolean }) {
     super(message, options);
@@ -35,29 +35,31 @@ export class NetworkError extends Error {
 }
 
 /**
- * Length-prefixed frames, in order, each whole or not at all; everything may be lost when the connection closes.
- * Set `onFrame` and `onClose` in the same turn in which the connection was handed over.
+ * Carries length-prefixed frames in order, never partially. Frames in flight may be lost when the connection closes.
+ * Set `onFrame` and `onClose` in the same tick in which you receive the connection.
  */
 export interface FrameConnection {
-  /** Null on the dialling side: the server's certificate is checked against its name, not read. */
+  /** The verified client identity. It is null on the dialing side. */
   readonly peer: PeerIdentity | null;
   readonly remote: Address;
   onFrame: (frame: Uint8Array) => void;
   /** Called once, after the last frame; `error` is absent when either side closed on purpose. */
   onClose: (error?: Error) => void;
   /**
-   * Queues `frame`; frames sent in one microtask leave in one write. Silently dropped after close.
-   * @param mayWait it may wait for another frame until this turn of the event loop has run all its microtasks
+   * Queues `frame`, or drops it if closed. Frames sent in one microtask share a write.
+   * @param mayWait allows the write to be delayed until all microtasks of this event loop turn have run
    */
   send(frame: Uint8Array, mayWait?: boolean): void;
-  /** Bytes queued and not yet taken by the kernel. The caller bounds it. A peer that stops reading is disconnected. */
+  /**
+   * The bytes not yet accepted by the kernel. The caller must limit them. A peer that stops reading is disconnected.
+   */
   readonly bufferedBytes: number;
   close(): void;
 }
 
 export interface Listener {
   readonly address: Address;
-  /** Stops accepting, closes what was accepted. */
+  /** Stops listening and closes all accepted connections. */
   close(): Promise<void>;
 }
 
@@ -74,7 +76,7 @@ export interface Frames {
   ): Promise<Listener>;
 }
 
-/** A WebSocket, either end. Set the callbacks in the same turn in which the channel was handed over. */
+/** Either end of a WebSocket. Set the callbacks in the same tick in which you receive the channel. */
 export interface WebSocketChannel {
   /** The sub-protocol agreed on, or "". */
   readonly protocol: string;
@@ -88,28 +90,27 @@ export interface WebSocketChannel {
 export interface RequestContext {
   /** The verified client certificate, or null. */
   readonly peer: PeerIdentity | null;
-  /** The verified certificate of a client of `proxyCa`, which is never `peer`; absent or null: it is none. */
+  /** The client certificate if it was verified against `proxyCa`, in which case `peer` is null. */
   readonly proxyPeer?: PeerIdentity | null;
   /** IP address of the other end. */
   readonly remoteAddress: string;
-  /** Answers the upgrade; return `response` from the handler at once. */
+  /** Accepts a WebSocket upgrade. The handler must return `response` immediately. */
   upgradeWebSocket(request: Request, protocol: string): { response: Response; channel: WebSocketChannel };
   /**
-   * Answers an upgrade to any protocol, 101 with these headers, and hands the bytes over; return `response` from the
-   * handler at once. There only for the first request of a TLS connection, and only when that asks to be upgraded;
-   * the simulator, whose connections carry messages, has none.
+   * Accepts an upgrade to any protocol with status 101 and these headers, and returns the raw connection. The handler
+   * must return `response` immediately. It exists only for upgrade requests over TLS, and never in the simulator.
    */
   upgradeBytes?(headers: Headers): { response: Response; connection: ByteConnection };
 }
 
-/** A streamed body's `cancel()` is the only sign that the client has gone. */
+/** Handles an HTTP request. A client's disconnect is signalled only by `cancel()` on a streamed response body. */
 export type HttpHandler = (request: Request, context: RequestContext) => Response | Promise<Response>;
 
 export interface HttpServeOptions {
   readonly address: Address;
   /**
-   * Absent: plain HTTP. `clientCertificates`: ask for one, verify against `ca` when shown (never required). `proxyCa`: a
-   * second authority, whose clients are told apart from those of `ca`; the simulator knows none.
+   * Omit for plain HTTP. `clientCertificates` requests an optional client certificate, verified against `ca`. `proxyCa`
+   * is the front proxy's CA, whose clients are reported as `proxyPeer`; the simulator ignores it.
    */
   readonly tls?: TlsIdentity & { readonly clientCertificates: boolean; readonly proxyCa?: string };
   readonly handler: HttpHandler;
@@ -129,31 +130,31 @@ export interface UpgradeOptions {
 export interface UpgradeAnswer {
   readonly status: number;
   readonly headers: Headers;
-  /** The bytes after a 101; null for every other status. */
+  /** The upgraded connection if the status is 101, and otherwise null. */
   readonly connection: ByteConnection | null;
-  /** The first bytes of a refusal's body. */
+  /** The start of the response body if the upgrade was rejected. */
   readonly text: string;
 }
 
-/** One client serves any number of requests and watches at once: it opens further HTTP/2 connections as they fill up. */
+/** An HTTP client for any number of concurrent requests and watches. It opens more connections as needed. */
 export interface HttpClient {
-  /** As the web's fetch, absolute URL. Rejects with {@linkcode NetworkError} when no response came. */
+  /** Like the standard `fetch`, for absolute URLs. Rejects with {@linkcode NetworkError} if there is no response. */
   fetch(url: string, init?: RequestInit): Promise<Response>;
   webSocket(url: string, options: { protocols: string[]; headers?: Record<string, string> }): Promise<WebSocketChannel>;
   /**
-   * Asks for another protocol on a connection of its own, with `Upgrade` among the headers. Resolves with the answer,
-   * whatever it is; rejects with {@linkcode NetworkError} when none came. The simulator has none.
+   * Sends a request with an `Upgrade` header on a new connection. Resolves with a response of any status, or rejects
+   * with {@linkcode NetworkError} if there is none. The simulator does not implement it.
    */
   upgrade?(url: string, options: UpgradeOptions): Promise<UpgradeAnswer>;
   close(): void;
 }
 
-/** The address and the trusted CA of a server that the cluster's users name. */
+/** The address and trusted CA of a user-configured server, such as a webhook. */
 export interface HttpsTarget {
   readonly url: string;
-  /** The roots to trust, PEM; absent: the system's. */
+  /** The CA certificates to trust, in PEM. Default: the system roots. */
   readonly ca?: string;
-  /** Where to connect, when not to the URL's host, whose certificate it must show all the same. */
+  /** Connects here instead of to the URL's host. The certificate must still match the URL's host. */
   readonly via?: { readonly hostname: string; readonly port: number };
   readonly signal: AbortSignal;
 }
@@ -162,48 +163,46 @@ export interface HttpsTarget {
 export interface HttpsPost extends HttpsTarget {
   /** JSON. */
   readonly body: string;
-  /** The trace that it is part of (W3C Trace Context); absent: none. */
+  /** The W3C Trace Context header to propagate, if any. */
   readonly traceparent?: string;
 }
 
-/** One request to an extension apiserver, or to a pod, which may also be asked without TLS. */
+/** One request to an extension apiserver or a pod. Pods may also be called over plain HTTP. */
 export interface HttpsCall extends HttpsTarget {
   readonly method: string;
-  /**
-   * Lower-case names; one that comes twice is sent as two lines, which is not the same as one with a comma. Values are
-   * bytes, a character each.
-   */
+  /** Lower-case names and latin1 values. A repeated name is sent as separate lines, not joined with a comma. */
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly body: Uint8Array | null;
   /** The caller's certificate and key, in PEM. */
   readonly identity?: { readonly cert: string; readonly key: string };
-  /** True: any certificate will do. */
+  /** Skips verification of the server's certificate. */
   readonly insecure?: boolean;
 }
 
-/** One request to an extension apiserver that asks for another protocol, with `upgrade` among the headers. */
+/** A protocol upgrade request to an extension apiserver. Its headers must include `upgrade`. */
 export type HttpsUpgrade = Omit<HttpsCall, "body">;
 
-/** Resolves with whatever was answered; rejects with {@linkcode NetworkError} when nothing was. */
+/** Resolves with a response of any status, or rejects with {@linkcode NetworkError} if there is none. */
 export type UpgradeHttps = (call: HttpsUpgrade) => Promise<UpgradeAnswer>;
 
 /** As {@linkcode PostHttps}; the response's body streams, and cancelling it ends the connection. */
 export type CallHttps = (call: HttpsCall) => Promise<Response>;
 
-/** Resolves with whatever was answered; never follows a redirect. Rejects when no response came. */
+/** Resolves with a response of any status, or rejects if there is none. It never follows redirects. */
 export type PostHttps = (post: HttpsPost) => Promise<Response>;
 
 export interface HttpClientOptions {
   /** The client certificate, and the CA to trust. */
   readonly tls?: Partial<TlsIdentity>;
   /**
-   * Offer h2 by ALPN (default true). `only` is cheaper, for servers that are known to speak it: requests share one dial and
-   * their writes. It uses no proxy, follows no redirect, decompresses nothing, and trusts `tls.ca` alone.
+   * Whether to offer HTTP/2 by ALPN (default true). `only` selects a cheaper client, whose requests share dials and
+   * writes, for servers known to support HTTP/2. That client has no proxies, redirects or decompression, and trusts
+   * only `tls.ca`.
    */
   readonly http2?: boolean | "only";
   /** Never use a proxy. Loopback addresses never do. */
   readonly direct?: boolean;
-  /** Settings of a user's kubeconfig. With any, `fetch` speaks HTTP/1.1; WebSockets and the simulator ignore them. */
+  /** Settings from a kubeconfig. They make `fetch` use HTTP/1.1. WebSockets and the simulator ignore them. */
   readonly overrides?: HttpOverrides;
 }
 
@@ -227,14 +226,14 @@ export interface ByteConnection {
   readonly remote: Address;
   /** Null at the end of the stream. */
   read(into: Uint8Array): Promise<number | null>;
-  /** Writes all. */
+  /** Writes all of `bytes`. */
   write(bytes: Uint8Array): Promise<void>;
   closeWrite(): Promise<void>;
   close(): void;
 }
 
 export interface StreamListener extends Listener {
-  /** Gives the address back; what was accepted goes on. */
+  /** Releases the address, but leaves accepted connections open. */
   stopAccepting(): Promise<void>;
 }
 
@@ -242,8 +241,8 @@ export interface Streams {
   /** @param options.from the local IP address of a TCP connection. The simulator's hosts have only one. */
   dial(address: Address, options?: { signal?: AbortSignal; from?: string }): Promise<ByteConnection>;
   /**
-   * `NetworkError` with `addressInUse` when somebody else has the address.
-   * @param options.reusePort several processes may share it, if all say so
+   * Listens on `address`. Rejects with a `NetworkError` with `addressInUse` if it is taken.
+   * @param options.reusePort sets SO_REUSEPORT, so that processes that all set it can share the address
    */
   listen(
     address: Address,
@@ -252,7 +251,7 @@ export interface Streams {
   ): Promise<StreamListener>;
 }
 
-/** One end of a datagram's way. */
+/** The source or destination of a datagram. */
 export interface DatagramAddress {
   /** An IP address. */
   readonly host: string;
@@ -262,7 +261,7 @@ export interface DatagramAddress {
 /** A bound UDP socket. */
 export interface DatagramSocket {
   readonly address: DatagramAddress;
-  /** Takes a copy. A datagram that is too long (65,507 bytes fit) or finds the queue full is dropped, as by a network. */
+  /** Sends a copy of `datagram`. It is silently dropped if it exceeds 65,507 bytes or the queue is full. */
   send(datagram: Uint8Array, to: DatagramAddress): void;
   /** Closes the socket. Datagrams that were sent before may be lost, and nothing is received afterwards. */
   close(): Promise<void>;
@@ -271,8 +270,8 @@ export interface DatagramSocket {
 /** UDP: each datagram arrives whole, or not at all; in any order. */
 export interface Datagrams {
   /**
-   * Port 0 asks for any. Nobody else can bind the address meanwhile: `NetworkError` with `addressInUse`.
-   * @param receive gets each datagram, which it may keep, and who sent it
+   * Binds a UDP socket exclusively; port 0 picks a free port. Rejects with `addressInUse` if the address is taken.
+   * @param receive called with each datagram, which it may keep, and its sender
    */
   bind(
     address: DatagramAddress,

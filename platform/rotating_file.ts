@@ -1,6 +1,6 @@
 import type { Disk, DiskFile } from "./mod.ts";
 
-/** A file that is only ever added to. Grown to `maxBytes`, it becomes `path.1`, in the place of the one before it. */
+/** An append-only file that is renamed to `path.1` when it reaches `maxBytes`, replacing the previous one. */
 export class RotatingFile {
   readonly #disk: Disk;
   readonly #path: string;
@@ -8,14 +8,14 @@ export class RotatingFile {
   #file: DiskFile | null = null;
   #size = 0;
 
-  /** Nothing is opened before there is something to add. */
+  /** The file is opened on the first append. */
   constructor(disk: Disk, path: string, maxBytes: number) {
     this.#disk = disk;
     this.#path = path;
     this.#maxBytes = maxBytes;
   }
 
-  /** One at a time. What is added is not durable. @throws DiskError */
+  /** Appends without syncing. Calls must not overlap. @throws DiskError */
   async append(bytes: Uint8Array): Promise<void> {
     const file = await this.#open();
     await file.writeAt(this.#size, bytes);

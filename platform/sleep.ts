@@ -1,6 +1,6 @@
 import type { Timers } from "./mod.ts";
 
-/** Builds the `sleep` of every implementation of {@linkcode Timers} from its own `schedule`. */
+/** Implements {@linkcode Timers}'s `sleep` on top of a `schedule` function. */
 export function sleepBy(schedule: Timers["schedule"]): Timers["sleep"] {
   return (delayMs, signal) =>
     new Promise((resolve, reject) => {

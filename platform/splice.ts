@@ -4,17 +4,17 @@ export interface SpliceOptions {
   /** The buffer size of each direction. A buffer is allocated only while it is in use. */
   readonly bufferBytes: number;
   /**
-   * `both`: one side may finish sending and still receive. `either`: whoever ends first ends all, as proxies of upgraded
-   * connections have it, whose protocols say good-bye themselves.
+   * `both` waits for both directions to end, which supports half-close. `either` closes everything when one direction
+   * ends, as suits upgraded connections, whose protocols have their own close messages.
    */
   readonly until: "both" | "either";
-  /** `b` sent something. */
+  /** Called whenever data arrives from `b`. */
   readonly onHeard?: () => void;
 }
 
 /**
- * Passes bytes both ways between two connections, at the pace of whoever is slower; then both are closed. A direction that
- * breaks ends both. Never rejects.
+ * Copies bytes both ways between two connections with backpressure, then closes both. An error in either direction ends
+ * both. Never rejects.
  */
 export async function splice(a: ByteConnection, b: ByteConnection, options: SpliceOptions): Promise<void> {
   const { until, onHeard } = options;
@@ -27,7 +27,7 @@ export async function splice(a: ByteConnection, b: ByteConnection, options: Spli
   close();
 }
 
-/** Copies one direction to its end, and says so to the other side where that may go on. */
+/** Copies one direction until EOF, and then half-closes the destination if `until` is `both`. */
 async function copy(
   from: ByteConnection,
   to: ByteConnection,

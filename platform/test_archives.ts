@@ -5,7 +5,7 @@ import type { Archives, FileAttributes } from "./archives.ts";
 /** A case that the real and the simulated archives must both pass. Run as root, they keep owners and devices too. */
 export interface ArchivesCase {
   readonly name: string;
-  /** @param directory is there, empty */
+  /** @param directory an existing, empty directory */
   readonly run: (archives: Archives, directory: string) => Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-/** For tests: time that passes when told, and chance that repeats itself. */
+/** Test helpers for manually advanced time and seeded randomness. */
 import { Heap } from "../base/heap.ts";
 import { prng } from "../base/prng.ts";
 import type { Clock, Random, Timer, Timers } from "./mod.ts";
@@ -10,9 +10,9 @@ interface Task {
   run: (() => void) | null;
 }
 
-/** A clock, and timers that ring as it is moved. */
+/** A fake clock whose timers fire as it is advanced. */
 export class VirtualTime implements Clock, Timers {
-  /** Both, for who wants them apart. */
+  /** Aliases, so that this object can be passed as the `clock` and `timers` of a platform. */
   readonly clock: Clock = this;
   readonly timers: Timers = this;
   readonly sleep = sleepBy((delayMs, run) => this.schedule(delayMs, run));
@@ -27,7 +27,7 @@ export class VirtualTime implements Clock, Timers {
     this.#start = start;
   }
 
-  /** Timers that wait. */
+  /** The number of pending timers. */
   get pending(): number {
     return this.#pending;
   }
@@ -47,7 +47,7 @@ export class VirtualTime implements Clock, Timers {
     return { cancel: () => void this.#take(task) };
   }
 
-  /** Runs what falls due in the next `ms`, in order, and lets promises settle in between. */
+  /** Advances by `ms`, firing due timers in order and letting promises settle in between. */
   async advance(ms: number): Promise<void> {
     const end = this.#elapsed + ms;
     await settle();
@@ -56,7 +56,7 @@ export class VirtualTime implements Clock, Timers {
     await settle();
   }
 
-  /** The same in one turn: no promise gets on meanwhile. */
+  /** Like `advance`, but synchronous: no promise callbacks run in between. */
   skip(ms: number): void {
     const end = this.#elapsed + ms;
     while (this.#runNext(end));
@@ -83,7 +83,7 @@ export class VirtualTime implements Clock, Timers {
   }
 }
 
-/** Lets chains of promises run to where they wait for time or for others. */
+/** Runs pending microtasks, so that promise chains advance until they block. */
 export async function settle(): Promise<void> {
   for (let i = 0; i < 200; i++) await Promise.resolve();
 }

@@ -1,4 +1,3 @@
-/** Milliseconds. */
 export type Millis = number;
 
 export interface Clock {

@@ -1,9 +1,9 @@
-/** TypeScript files of the cluster's owner, run in our process. It guards against their mistakes, not against ill will. */
+/** Runs the cluster owner's TypeScript files in this process. It guards against mistakes, but is not a sandbox. */
 export interface UserModules {
-  /** The default export of the file as it is now. What it imports is read once. Rejects when it fails or never ends. */
+  /** Reloads a file, but not its imports, and returns its default export. Rejects on an error or a timeout. */
   load(path: string): Promise<unknown>;
-  /** Calls `use` now and after each change of the file, never twice at a time. Resolves with the first call. */
+  /** Calls `use` now and after each change to the file, never concurrently. Resolves after the first call. */
   follow(path: string, stop: AbortSignal, use: () => Promise<void>): Promise<void>;
-  /** @throws what `run` throws, and when it has not returned by then: it is ended where it stands */
+  /** Runs `run` synchronously, and interrupts it and throws if it takes longer than `ms`. */
   within<T>(ms: number, run: () => T): T;
 }

@@ -11,7 +11,7 @@ export interface CertificateRequest {
 export interface PublicKey {
   /** SubjectPublicKeyInfo in base64. */
   readonly publicKey: string;
-  /** In the words of a podCertificate volume: `RSA3072`, `ECDSAP256`, `ED25519`. */
+  /** The key type as named in a podCertificate volume: `RSA3072`, `ECDSAP256` or `ED25519`. */
   readonly keyType: string;
 }
 
@@ -27,13 +27,13 @@ export interface CertificateFacts extends Pick<PublicKey, "publicKey">, Validity
 
 export interface SignRequest {
   readonly requestPem: string;
-  /** The certificate has these and no subject, whatever the request says. */
+  /** If set, the certificate has these names and no subject, regardless of the request. */
   readonly names?: Pick<CertificateRequest, "uris" | "dnsNames">;
-  /** `digital signature`, `client auth`, ...: certificates.k8s.io's names. */
+  /** Key usages as named in certificates.k8s.io, such as `digital signature` and `client auth`. */
   readonly usages: readonly string[];
   /** Milliseconds since 1970. */
   readonly notBefore: number;
-  /** The same; never later than the authority's own. */
+  /** Milliseconds since 1970. It is capped at the CA's own expiry. */
   readonly notAfter: number;
   /** The serial number, positive. */
   readonly serial: Uint8Array;
@@ -41,20 +41,20 @@ export interface SignRequest {
 
 /** X.509 (RFC 5280) and PKCS#10 (RFC 2986), as far as certificates.k8s.io needs them. */
 export interface Certificates {
-  /** @throws Error with Go's words when it cannot be read, or was not signed with its own key */
+  /** @throws Error, worded as in Go, if the request is malformed or its signature is invalid */
   readRequest(pem: string): Promise<CertificateRequest & PublicKey>;
-  /** A certificate for the request's key, subject and alternative names; PEM. */
+  /** Issues a PEM certificate for the request's key, subject and alternative names. */
   sign(authority: { readonly cert: string; readonly key: string }, request: SignRequest): Promise<string>;
-  /** When a certificate ends, milliseconds since 1970; null when it cannot be read. */
+  /** Returns a certificate's expiry in epoch milliseconds, or null if it cannot be parsed. */
   notAfter(pem: string): Promise<number | null>;
-  /** Null when it is no certificate. */
+  /** Parses a DER certificate. Returns null if it is invalid. */
   read(der: Uint8Array): Promise<CertificateFacts | null>;
-  /** A new key (PKCS#8, PEM), and a request (DER) that says nothing but that somebody has it. */
+  /** Generates a PKCS#8 PEM key, and an empty DER request that only proves possession of it. */
   makeKey(keyType: string): Promise<{ readonly key: string; readonly request: Uint8Array }>;
   makeAuthority(name: string, validity: Validity): Promise<KeyPair>;
 }
 
-/** PEM: a certificate, with those above it if need be, and its key. */
+/** A certificate, optionally with its chain, and its private key, all in PEM. */
 export interface KeyPair {
   readonly cert: string;
   readonly key: string;

@@ -1,13 +1,13 @@
 import type { Clock, Timer, Timers } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
 
-/** How much history the leader keeps when nobody else compacts (etcd: auto-compaction-mode and -retention). */
+/** The leader's automatic compaction policy, like etcd's --auto-compaction-mode and --auto-compaction-retention. */
 export type CompactionPolicy =
   | { readonly mode: "revision"; readonly keepRevisions: number }
   | { readonly mode: "periodic"; readonly keepMs: number }
   | { readonly mode: "off" };
 
-/** Bounds what a busy store holds, whatever its pace. */
+/** Keeps a fixed number of revisions, which bounds the history at any write rate. */
 export const defaultCompaction: CompactionPolicy = {
   mode: "revision",
   keepRevisions: storeLimits.compactionRetentionRevisions,
@@ -18,18 +18,18 @@ export interface AutoCompactionParts {
   readonly state: { readonly revision: number; readonly compactRevision: number };
   readonly clock: Clock;
   readonly timers: Timers;
-  /** A compaction that fails is asked for again when the next one is due. */
+  /** Requests a compaction. After a failure, the next scheduled compaction catches up. */
   readonly compact: (revision: number) => void;
 }
 
 /**
- * Compacts as the policy says while this member leads. The clock that counts is the leader's; what the others get is the
- * revision it came to. A new leader has seen no time pass yet: the first compaction by age comes a whole period later.
+ * Applies the compaction policy while this member leads. Only the leader's clock is used; followers just apply the
+ * chosen revision. A new leader has no samples, so its first periodic compaction comes a full period later.
  */
 export class AutoCompaction {
   readonly #parts: AutoCompactionParts;
-  /** Revisions and when they were current, oldest first; at most as many as steps fit in the period, and two. */
-  #seen: { readonly revision: number; readonly atMs: number }[] = [];
+  /** Samples of the revision over the last retention period, oldest first. */
+  #samples: { readonly revision: number; readonly atMs: number }[] = [];
   #leading = false;
   #timer: Timer | null = null;
 
@@ -41,11 +41,11 @@ export class AutoCompaction {
     this.#leading = leading;
     this.#timer?.cancel();
     this.#timer = null;
-    this.#seen = [];
+    this.#samples = [];
     if (leading) this.written();
   }
 
-  /** The store has a new revision; cheap. Without one nothing is due. */
+  /** Called for each new revision, to schedule a compaction if one is due. It is cheap. */
   written(): void {
     if (!this.#leading || this.#timer !== null) return;
     const { policy, timers } = this.#parts;
@@ -62,15 +62,15 @@ export class AutoCompaction {
     return this.#parts.state.revision - this.#parts.state.compactRevision;
   }
 
-  /** Notes the revision of this moment, and compacts to the newest one that is a whole period old. */
+  /** Samples the current revision, and compacts to the newest sample that is at least `keepMs` old. */
   #sample(keepMs: number): void {
     const { state, clock, timers } = this.#parts;
     const now = clock.monotonic();
-    this.#seen.push({ revision: state.revision, atMs: now });
-    const old = this.#seen.findLastIndex(({ atMs }) => now - atMs >= keepMs);
+    this.#samples.push({ revision: state.revision, atMs: now });
+    const old = this.#samples.findLastIndex(({ atMs }) => now - atMs >= keepMs);
     if (old >= 0) {
-      this.#compact(this.#seen[old]?.revision ?? 0);
-      this.#seen.splice(0, old);
+      this.#compact(this.#samples[old]?.revision ?? 0);
+      this.#samples.splice(0, old);
     }
     const stepMs = keepMs / storeLimits.compactionSamples;
     this.#timer = timers.schedule(stepMs, () => this.#sample(keepMs));

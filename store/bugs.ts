@@ -2,22 +2,22 @@ import type { MemberId, ReadState, Ready } from "./raft/messages.ts";
 import { Raft, type RaftConfig, type RaftCore } from "./raft/mod.ts";
 
 /**
- * Members that are wrong on purpose, by their core: one safety rule less. The simulator and experiments on live clusters
- * use them to prove that the checkers check; a cluster must have been made for it.
+ * Deliberate Raft bugs, each of which breaks one safety rule. Simulations and live experiments use them to prove that
+ * the checkers detect violations. A cluster must be created with them enabled.
  */
 export type CoreBug = "ack-before-quorum" | "lease-read-no-check";
 
 export function createWrongRaft(bug: CoreBug, config: RaftConfig): RaftCore {
   switch (bug) {
     case "ack-before-quorum":
-      // Committed is what the most advanced member has, not what a majority has (paper §5.3).
+      // Commit what the most advanced member has instead of what a majority has (violates paper §5.3).
       return new Raft({ ...config, quorum: { ...config.quorum, committed: (matches) => Math.max(...matches) } });
     case "lease-read-no-check":
-      return answeringReadsAtOnce(neverDoubting(new Raft(config), config.id));
+      return withUnconfirmedReads(withFakeHeartbeats(new Raft(config), config.id));
   }
 }
 
-/** Every method handed on: what a wrong core changes it overrides. */
+/** Returns a wrapper that delegates every method to `core`, for buggy variants to override. */
 export function passing(core: RaftCore): RaftCore {
   return {
     status: () => core.status(),
@@ -44,8 +44,8 @@ export function passing(core: RaftCore): RaftCore {
   };
 }
 
-/** A leader that trusts itself: reads answered from its own commit index, no quorum asked (against thesis §6.4). */
-function answeringReadsAtOnce(core: RaftCore): RaftCore {
+/** Makes the leader serve reads from its own commit index without a quorum (violates thesis §6.4). */
+function withUnconfirmedReads(core: RaftCore): RaftCore {
   let reads: ReadState[] = [];
   return {
     ...passing(core),
@@ -65,10 +65,10 @@ function answeringReadsAtOnce(core: RaftCore): RaftCore {
 }
 
 /**
- * A leader that takes its followers' silence for consent: each tick renews its lease by itself, so that check-quorum
- * (thesis §6.2) never makes it step down. Only then does it go on answering reads while the others have a new leader.
+ * Fakes heartbeat responses on every tick, so that check-quorum (thesis §6.2) never makes the leader step down. It then
+ * keeps serving reads after the others have elected a new leader.
  */
-function neverDoubting(core: RaftCore, self: MemberId): RaftCore {
+function withFakeHeartbeats(core: RaftCore, self: MemberId): RaftCore {
   return {
     ...passing(core),
     tick() {

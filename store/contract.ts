@@ -12,15 +12,17 @@ import {
 } from "./types.ts";
 
 /**
- * These tests hold for every store: in memory, a member behind frames, a real etcd, and our gateway behind etcd's API.
- * Each works under a prefix of its own, in real time, on a store that others may use as well.
+ * The subject of the contract tests: an in-memory store, a member over frames, a real etcd or our etcd gateway. Each
+ * test runs in real time under its own key prefix, so the store may be shared.
  */
 export interface StoreUnderTest {
   readonly store: Store;
   readonly close: () => Promise<void>;
 }
 
-/** @param open a fresh client; called once, by the first test @param ignore why all are skipped, or null */
+/**
+ * Registers the contract tests. `open` is called once to create a client. `ignore` is a reason to skip them, or null.
+ */
 export function storeContract(name: string, open: () => Promise<StoreUnderTest>, ignore: string | null = null): void {
   Deno.test({
     name: `store contract: ${name}${ignore === null ? "" : ` (skipped: ${ignore})`}`,
@@ -29,7 +31,7 @@ export function storeContract(name: string, open: () => Promise<StoreUnderTest>,
       const { store, close } = await open();
       try {
         for (const [sentence, test] of Object.entries(tests)) {
-          await t.step(sentence, () => test(new Scene(store, `/${name}/${sentence.length}-${++count}/`)));
+          await t.step(sentence, () => test(new PrefixFixture(store, `/${name}/${sentence.length}-${++count}/`)));
         }
       } finally {
         await close();
@@ -39,10 +41,10 @@ export function storeContract(name: string, open: () => Promise<StoreUnderTest>,
 }
 
 let count = 0;
-const patienceMs = 15_000;
+const waitTimeoutMs = 15_000;
 
-/** A store seen from one prefix. */
-class Scene {
+/** Test helpers that operate on the keys under one prefix. */
+class PrefixFixture {
   readonly store: Store;
   readonly prefix: string;
   readonly all: { key: Uint8Array; rangeEnd: Uint8Array };
@@ -70,7 +72,7 @@ class Scene {
     return kvs.map((kv) => fromUtf8(kv.key).slice(this.prefix.length)).join();
   }
 
-  /** Collects what a watch says until it is told to stop. */
+  /** Starts a watch and records its callbacks until it is cancelled. */
   watch(request: Partial<WatchRequest> = {}) {
     const events: StoreEvent[] = [];
     const calls: number[] = [];
@@ -91,10 +93,10 @@ class Scene {
         () =>
           timeout.reject(
             new Error(
-              `waited ${patienceMs} ms: ${JSON.stringify({ created, calls, progress, closed: String(closed) })}`,
+              `waited ${waitTimeoutMs} ms: ${JSON.stringify({ created, calls, progress, closed: String(closed) })}`,
             ),
           ),
-        patienceMs,
+        waitTimeoutMs,
       );
       try {
         while (!condition()) await Promise.race([new Promise<void>((resolve) => wake = resolve), timeout.promise]);
@@ -113,7 +115,7 @@ async function refused(call: Promise<unknown>, code: StoreErrorCode): Promise<St
   return error;
 }
 
-const tests: Record<string, (scene: Scene) => Promise<void>> = {
+const tests: Record<string, (scene: PrefixFixture) => Promise<void>> = {
   "a put is read back, with revisions, version and count": async (scene) => {
     const first = await scene.run([scene.put("a", "1")]);
     const second = await scene.run([scene.put("a", "2", { prevKv: true })]);
@@ -310,7 +312,7 @@ const tests: Record<string, (scene: Scene) => Promise<void>> = {
     assert.ok(watch.progress.every((each) => each >= revision), String(watch.progress));
     watch.cancel();
   },
-  // Last: it forgets the history that the others were written in.
+  // This test runs last, because it compacts the history of the others.
   "what was compacted is refused, and a watch from there ends with the oldest revision kept": async (scene) => {
     const first = await scene.run([scene.put("a", "1")]);
     const second = await scene.run([scene.put("a", "2")]);

@@ -5,18 +5,17 @@ import type { Mvcc } from "./mvcc/mvcc.ts";
 export interface DefragmentParts {
   readonly mvcc: Mvcc;
   readonly timers: Timers;
-  /** Nothing is to be done any more. */
+  /** Whether the member has stopped, which aborts the defragmentation. */
   readonly closed: () => boolean;
-  /** Writes the state as it is then to the disk and cuts the log behind it. */
+  /** Writes a snapshot of the current state and truncates the log. */
   readonly snapshot: () => Promise<void>;
 }
 
 /**
- * Gives back what compaction has freed and this member still holds. That is, in order: versions not dropped yet; files of
- * old values that a few needed ones keep, which move together; and on the disk the log and the snapshot from before. The
- * snapshot before the newest is kept, as always, in case that one cannot be read: it goes with the next.
+ * Reclaims the space that compaction freed. It finishes the pending compaction, rewrites sparse overflow files, and
+ * takes a snapshot to truncate the log. As always, the previous snapshot is kept as a fallback.
  *
- * Unlike etcd's it stops nobody: each step is bounded, and others run in between.
+ * Unlike etcd's defragmentation it does not block requests, because it works in bounded steps.
  */
 export async function defragment({ mvcc, timers, closed, snapshot }: DefragmentParts): Promise<void> {
   while (!closed() && mvcc.compactStep(storeLimits.compactionStepEntries)) {

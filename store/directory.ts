@@ -17,12 +17,12 @@ export interface MemberAddresses {
 }
 
 /**
- * The context of a `config` entry, which accompanies the new configuration. It names every member's addresses as the
- * leader knows them, because those that the first members were started with are in no earlier entry.
+ * The payload that accompanies a `config` entry. It lists every member's addresses as the leader knows them, because
+ * the initial members' addresses appear in no earlier entry.
  */
 export interface DirectoryChange {
   readonly members: readonly (MemberAddresses & { readonly id: string })[];
-  /** The member that listens elsewhere from now on, whatever anyone was started with; null for other changes. */
+  /** The member whose addresses changed, which overrides startup flags. Null for other changes. */
   readonly moved: string | null;
 }
 
@@ -31,16 +31,15 @@ export function encodeChange(members: DirectoryChange["members"], moved: string 
   return utf8(JSON.stringify({ members: listed, moved } satisfies DirectoryChange));
 }
 
-/** "SWm1": what stands before the machine's bytes in a snapshot. Earlier snapshots have no such part. */
+/** "SWm1", the magic number of a snapshot's membership prefix. Old snapshots have no such prefix. */
 const magic = 0x53576d31;
 
-/** Ids that were removed and may not come back: their old data could vote. Beyond it the oldest are forgotten. */
+/** How many removed member IDs are remembered. They must not rejoin, because they could vote with stale data. */
 const removedMax = 4096;
 
 /**
- * The cluster's members at the applied index, with their announced addresses. It is replicated: entries of kind
- * `config` change it, and snapshots carry it. `MemberTable` weighs these addresses against those that a member was
- * started with.
+ * The replicated list of members and their announced addresses at the applied index. `config` entries change it and
+ * snapshots include it. `MemberTable` reconciles these addresses with the ones given at startup.
  */
 export class Directory {
   configuration: Configuration;
@@ -51,7 +50,7 @@ export class Directory {
     this.configuration = configuration;
   }
 
-  /** The member was in the cluster once and is no longer. */
+  /** Whether `id` belongs to a former member. */
   wasRemoved(id: string): boolean {
     return this.#removed.has(id);
   }
@@ -67,7 +66,7 @@ export class Directory {
     });
   }
 
-  /** Takes over a committed entry of kind `config`. @return the member that has moved, or null */
+  /** Applies a committed `config` entry. Returns the member whose addresses changed, or null. */
   apply(data: Uint8Array): string | null {
     const { configuration, context } = decodeConfiguration(data);
     const before = membersOf(this.configuration);
@@ -85,7 +84,7 @@ export class Directory {
     return moved;
   }
 
-  /** The part of a snapshot before the machine's bytes. */
+  /** Encodes the snapshot prefix, which precedes the state machine's data. */
   encode(): Uint8Array {
     const writer = new ByteWriter();
     writer.u32(magic);
@@ -104,7 +103,7 @@ export class Directory {
   }
 
   /**
-   * Takes over what a snapshot says. @return the machine's bytes
+   * Loads a snapshot's prefix, or `otherwise` if it has none, and returns the state machine's data.
    * @throws RangeError
    */
   restore(snapshot: Uint8Array, otherwise: Configuration): Uint8Array {
@@ -125,7 +124,7 @@ export class Directory {
   }
 }
 
-/** Returns the cluster's members as of this snapshot. @param otherwise for one that does not say @throws RangeError */
+/** Returns the configuration stored in a snapshot, or `otherwise` if it has none. @throws RangeError */
 export function configurationIn(snapshot: Uint8Array, otherwise: Configuration): Configuration {
   const reader = prefixReader(snapshot);
   return reader === null ? otherwise : readConfiguration(reader.fields);

@@ -8,12 +8,11 @@ interface Unsynced {
 }
 
 /**
- * A disk whose page cache dies with the process: bytes reach the real disk at `sync()`, so a SIGKILL is a power failure.
- * (On an honest disk the kernel survives the process and writes everything.) What a power failure spares stays spared
- * here: names, whole-file writes, files that were closed, and what lay unsynced beyond {@linkcode unsyncedBytesMax}.
+ * Wraps a disk so that a SIGKILL acts like a power failure: writes are buffered in the process until `sync()`.
+ * Directory entries, whole-file writes, closed files and unsynced data beyond {@linkcode unsyncedBytesMax} survive.
  *
- * @param options.skipSync the bug: `sync()` says that all is durable and does nothing. A file's beginning is synced all
- * the same, so that what is lost is records, not the file.
+ * @param options.skipSync injects a bug in which `sync()` does nothing. Writes at offset 0 are still synced, so that
+ * records are lost rather than the whole file.
  */
 export function lossyDisk(disk: Disk, options: { readonly skipSync: boolean }): Disk {
   return {

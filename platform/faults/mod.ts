@@ -1,6 +1,6 @@
 /**
- * Faults on purpose, between a component and the real world, without root: links that are cut, slow or lossy, disks that
- * are full. A process holds its part of the cluster's fault table and is told of every change while it runs.
+ * Injects network faults (cuts, delay, loss) and disk faults into a real process, without root. Each process holds its
+ * part of the cluster's fault table and receives updates while it runs.
  */
 export { type DiskCondition, DiskFaults, faultyDisk } from "./disk.ts";
 export { type LinkCondition, LinkFaults, type LinkFaultsConfig, type LinkRule } from "./links.ts";

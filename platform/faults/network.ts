@@ -3,7 +3,7 @@ import { Lane } from "./lane.ts";
 import { lingerMs } from "./limits.ts";
 import type { Link, LinkFaults } from "./links.ts";
 
-/** The same frames, over links that can be disturbed. A dial over a cut link waits until the link heals. */
+/** Wraps `frames` with fault injection. Dialing over a cut link blocks until the link is restored. */
 export function faultyFrames(frames: Frames, faults: LinkFaults): Frames {
   return {
     listen: (address, options, accept) => frames.listen(address, options, accept),
@@ -16,7 +16,7 @@ export function faultyFrames(frames: Frames, faults: LinkFaults): Frames {
   };
 }
 
-/** The same byte streams, over links that can be disturbed. */
+/** Wraps `streams` with fault injection. */
 export function faultyStreams(streams: Streams, faults: LinkFaults): Streams {
   return {
     listen: (address, options, accept) => streams.listen(address, options, accept),
@@ -53,9 +53,8 @@ export async function roundTrip(link: Link, signal?: AbortSignal | null): Promis
 }
 
 /**
- * A dialled connection whose frames pass through the link's faults. While a direction is cut the end of the connection
- * does not get through either: neither side sees the other close. (A process that dies is the exception: its kernel
- * closes what it had dialled, and no one is left to hold that back.)
+ * A dialed connection whose frames are subject to the link's faults. A cut also delays the close, so neither side sees
+ * the other disconnect. The exception is a process that dies, since the kernel then closes its sockets.
  */
 class DisturbedConnection implements FrameConnection {
   readonly peer: FrameConnection["peer"];
@@ -94,10 +93,10 @@ class DisturbedConnection implements FrameConnection {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    // The goodbye travels behind what was sent, however long that takes; the owner need not wait for it.
-    const patience = this.#faults.timers.schedule(lingerMs, () => this.#release());
+    // Queue the close behind the frames already sent. The caller does not wait for it.
+    const lingerTimer = this.#faults.timers.schedule(lingerMs, () => this.#release());
     this.#out.pass(0, () => {
-      patience.cancel();
+      lingerTimer.cancel();
       this.#release();
     });
     queueMicrotask(() => this.onClose());
@@ -107,7 +106,7 @@ class DisturbedConnection implements FrameConnection {
     this.#release();
     if (this.#closed) return;
     this.#closed = true;
-    // Never inside send(): callers would be re-entered in the middle of their own change.
+    // Deferred, so that callers of send() are not re-entered.
     queueMicrotask(() => this.onClose(error));
   }
 

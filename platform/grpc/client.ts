@@ -18,26 +18,26 @@ export interface GrpcClientOptions {
   readonly tls?: Partial<TlsIdentity>;
   /** Sent with every call. */
   readonly metadata?: readonly Field[];
-  /** The connection was lost; the next call dials again. */
+  /** Called when the connection is lost. The next RPC reconnects. */
   readonly onLost?: () => void;
 }
 
 /** The callbacks for the responses of a streaming call. They run synchronously, in order. */
 export interface GrpcAnswers {
   onMessage(message: Uint8Array): void;
-  /** The last call. Null: the server ended the call with OK. */
+  /** The final callback. `error` is null if the status is OK. */
   onEnd(error: GrpcError | null): void;
 }
 
 export interface GrpcClientCall {
   send(message: Uint8Array): void;
-  /** Nothing more is sent. */
+  /** Half-closes the call: no more messages will be sent. */
   end(): void;
-  /** `onEnd` is not called any more. */
+  /** Cancels the call without invoking `onEnd`. */
   cancel(): void;
 }
 
-/** A client of one server. It dials at the first call, and again at the first call after the connection was lost. */
+/** A gRPC client for one server. It connects lazily, and reconnects on the next call after a lost connection. */
 export class GrpcClient {
   readonly #options: GrpcClientOptions;
   readonly #dial: DialHttp2;
@@ -51,7 +51,7 @@ export class GrpcClient {
     this.#timers = deps.timers;
   }
 
-  /** @throws GrpcError; `notSent` when the server has not looked at it */
+  /** @throws GrpcError, with `notSent` set if the server did not process the request */
   async unary(path: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const connection = await this.#connect(timeoutMs);
     return await new Promise((resolve, reject) => {
@@ -74,7 +74,7 @@ export class GrpcClient {
     });
   }
 
-  /** A call without a deadline. @throws GrpcError when it cannot begin */
+  /** Starts a streaming call without a deadline. @throws GrpcError if it cannot be started */
   async stream(path: string, answers: GrpcAnswers, connectTimeoutMs: number): Promise<GrpcClientCall> {
     return new ClientCall(await this.#connect(connectTimeoutMs), this.#headers(path, null), answers);
   }
@@ -90,7 +90,7 @@ export class GrpcClient {
       [":method", "POST"],
       [":scheme", tls === undefined ? "http" : "https"],
       [":path", path],
-      // Go's servers take no path for a host.
+      // grpc-go servers reject a socket path as the authority.
       [":authority", address.startsWith("unix:") ? "localhost" : address.replace(/^tcp:/, "")],
       ["te", "trailers"],
       ["content-type", "application/grpc"],
@@ -141,7 +141,7 @@ class ClientCall implements GrpcClientCall {
     this.#stream.onData = (bytes, ended) => this.#onData(bytes, ended);
     this.#stream.onReset = (code, reason) => {
       const notSent = code === errorCode.refusedStream;
-      // A lost connection resets with `cancel` too; then it is not we who cancelled.
+      // A lost connection also resets streams with `cancel`, so report it as Unavailable.
       const status = code === errorCode.cancel ? grpcCode.unavailable : codeOfReset(code);
       this.#finish(new GrpcError(status, reason, { notSent }));
     };

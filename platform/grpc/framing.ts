@@ -2,7 +2,7 @@ import { grpcCode, GrpcError } from "./status.ts";
 
 const prefixBytes = 5;
 
-/** A message as it travels: a byte that says "not compressed", its length, itself. */
+/** Adds gRPC's 5-byte prefix to a message: the compression flag (always 0) and the length. */
 export function frameMessage(message: Uint8Array): Uint8Array {
   const frame = new Uint8Array(prefixBytes + message.length);
   new DataView(frame.buffer).setUint32(1, message.length);
@@ -10,7 +10,7 @@ export function frameMessage(message: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** Puts the messages of one call together again. Its memory is one message. */
+/** Reassembles the messages of one call. It buffers at most one message. */
 export class MessageReader {
   readonly #messageBytesMax: number;
   readonly #prefix = new Uint8Array(prefixBytes);
@@ -22,7 +22,7 @@ export class MessageReader {
     this.#messageBytesMax = messageBytesMax;
   }
 
-  /** False inside a message. */
+  /** Whether the reader is at a message boundary. */
   get idle(): boolean {
     return this.#prefixed === 0;
   }

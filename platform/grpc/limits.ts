@@ -1,11 +1,11 @@
 /** Bounds of gRPC calls. Sizes in bytes. */
 export const grpcLimits = {
-  /** A message that the server takes: etcd's 1.5 MiB and its 512 KiB for the envelope. */
+  /** The largest request that the server accepts: etcd's 1.5 MiB plus its 512 KiB of overhead. */
   requestBytesMax: 2 * 1024 ** 2,
-  /** A message that the client takes. */
+  /** The largest response that the client accepts. */
   responseBytesMax: 512 * 1024 ** 2,
-  /** Text of a status; longer ones are cut. */
+  /** Longer status messages are truncated. */
   messageLengthMax: 4_096,
-  /** The longest deadline that is kept; a longer one counts as none. */
+  /** A longer deadline is treated as no deadline. */
   timeoutMsMax: 2 ** 31 - 1,
 } as const;

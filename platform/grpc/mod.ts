@@ -1,4 +1,4 @@
-/** gRPC over our own HTTP/2 (../http2), both ends; it knows bytes, not messages' fields. */
+/** A gRPC client and server on our own HTTP/2 (../http2). Messages are opaque bytes at this level. */
 export { type DialHttp2, type GrpcAnswers, GrpcClient, type GrpcClientCall, type GrpcClientOptions } from "./client.ts";
 export { grpcLimits } from "./limits.ts";
 export {

@@ -1,7 +1,7 @@
 import { errorCode } from "../http2/mod.ts";
 import { grpcCode } from "./status.ts";
 
-/** The status that a reset stands for (the protocol's table of HTTP/2 error codes). */
+/** Maps an HTTP/2 RST_STREAM error code to a gRPC status code, as the gRPC protocol specifies. */
 export function codeOfReset(code: number): number {
   switch (code) {
     case errorCode.refusedStream:

@@ -5,25 +5,25 @@ import { grpcLimits } from "./limits.ts";
 import { encodeGrpcMessage, grpcCode, GrpcError, parseGrpcTimeout } from "./status.ts";
 
 export interface GrpcContext {
-  /** Request metadata; of a name that comes twice, the last value. */
+  /** The request metadata. For a repeated name, the last value wins. */
   readonly metadata: ReadonlyMap<string, string>;
   readonly peer: PeerIdentity | null;
   /** Aborts when the client cancelled, its deadline passed or its connection was lost. */
   readonly signal: AbortSignal;
 }
 
-/** A call with streams of messages. Set the callbacks in the turn in which it was handed over. */
+/** The server side of a streaming call. Set the callbacks synchronously in `open`. */
 export interface GrpcStream extends GrpcContext {
-  /** The bytes are the owner's. */
+  /** Called for each request message. The handler may keep the bytes. */
   onMessage: (message: Uint8Array) => void;
-  /** The client sends no more. */
+  /** Called when the client half-closes the call. */
   onEnd: () => void;
-  /** The queue of answers has left. */
+  /** Called when the send queue becomes empty. */
   onDrained: () => void;
   send(message: Uint8Array): void;
-  /** Ends the call; without an error: OK. */
+  /** Ends the call with `error`, or with status OK. */
   end(error?: GrpcError): void;
-  /** The bytes of responses that wait for the client's flow-control window. The handler bounds it. */
+  /** The response bytes waiting for the client's flow control window. The handler must limit them. */
   readonly bufferedBytes: number;
 }
 
@@ -44,7 +44,7 @@ export type StreamHandler = (
   peer: PeerIdentity | null,
 ) => void;
 
-/** Serves `methods` (gRPC over HTTP/2, as of the protocol's own description). */
+/** Returns an HTTP/2 stream handler that serves `methods` over gRPC. */
 export function grpcHandler(methods: GrpcMethods, deps: GrpcDeps): StreamHandler {
   const services = new Set([...methods.keys()].map(serviceOf));
   return (stream, fields, ended, peer) => {
@@ -66,7 +66,7 @@ function serviceOf(path: string): string {
   return path.slice(1, path.lastIndexOf("/"));
 }
 
-/** In grpc-go's words, which clients match on. */
+/** Returns an Unimplemented error with grpc-go's exact wording, which clients match on. */
 function unknownMethod(path: string, services: ReadonlySet<string>): GrpcError {
   const service = serviceOf(path);
   const text = services.has(service)
@@ -87,8 +87,8 @@ class ServerCall implements GrpcStream {
   readonly #abort = new AbortController();
   #deadline: Timer | null = null;
   #headersSent = false;
-  #over = false;
-  /** The method of a unary call, whose one request counts as held until it is answered. */
+  #finished = false;
+  /** Set for a unary call, whose request counts against flow control until the response is sent. */
   #unary: Extract<GrpcMethod, { kind: "unary" }> | null = null;
   #request: Uint8Array | null = null;
 
@@ -125,24 +125,24 @@ class ServerCall implements GrpcStream {
   }
 
   send(message: Uint8Array): void {
-    if (this.#over) return;
+    if (this.#finished) return;
     this.#sendHeaders();
     this.#stream.sendData(frameMessage(message));
   }
 
   end(error?: GrpcError): void {
-    if (this.#over) return;
+    if (this.#finished) return;
     const status: Field[] = [["grpc-status", String(error?.code ?? grpcCode.ok)]];
     if (error !== undefined) status.push(["grpc-message", encodeGrpcMessage(error.message)]);
     if (this.#headersSent) this.#stream.sendTrailers(status);
-    else this.#stream.sendHeaders([...answerFields, ...status], true);
+    else this.#stream.sendHeaders([...responseHeaders, ...status], true);
     this.#finish();
   }
 
   #onData(bytes: Uint8Array, ended: boolean): void {
     this.#guard(() => {
       this.#reader.push(bytes, (message) => {
-        if (this.#unary === null) return void (this.#over || this.onMessage(message));
+        if (this.#unary === null) return void (this.#finished || this.onMessage(message));
         if (this.#request !== null) throw new GrpcError(grpcCode.internal, "a unary call takes one message");
         this.#request = message;
       });
@@ -152,7 +152,7 @@ class ServerCall implements GrpcStream {
   }
 
   #onRequestEnd(): void {
-    if (this.#over) return;
+    if (this.#finished) return;
     this.#guard(() => {
       if (!this.#reader.idle) throw new GrpcError(grpcCode.internal, "unexpected EOF");
       if (this.#unary === null) return this.onEnd();
@@ -186,17 +186,17 @@ class ServerCall implements GrpcStream {
   #sendHeaders(): void {
     if (this.#headersSent) return;
     this.#headersSent = true;
-    this.#stream.sendHeaders(answerFields);
+    this.#stream.sendHeaders(responseHeaders);
   }
 
   #finish(): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#finished) return;
+    this.#finished = true;
     this.#deadline?.cancel();
     this.#abort.abort(abortReason);
   }
 }
 
-const answerFields: readonly Field[] = [[":status", "200"], ["content-type", "application/grpc"]];
-/** One for all: making an error with its stack for every call would cost more than the call. */
+const responseHeaders: readonly Field[] = [[":status", "200"], ["content-type", "application/grpc"]];
+/** Shared by all calls, because capturing a stack trace per call would cost more than the call. */
 const abortReason = new GrpcError(grpcCode.cancelled, "the call is over");

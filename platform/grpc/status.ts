@@ -22,11 +22,11 @@ export const grpcCode = {
   unauthenticated: 16,
 } as const;
 
-/** How a call ended, when not well. */
+/** A non-OK gRPC status. */
 export class GrpcError extends Error {
   override readonly name = "GrpcError";
   readonly code: number;
-  /** Client: the server has not looked at the call, which may be made again. */
+  /** Set by the client if the server did not process the call, so that it is safe to retry. */
   readonly notSent: boolean;
   constructor(code: number, message: string, options?: ErrorOptions & { notSent?: boolean }) {
     super(message, options);
@@ -35,7 +35,7 @@ export class GrpcError extends Error {
   }
 }
 
-/** `grpc-message`: UTF-8 with everything but printable ASCII, and the percent sign, percent-encoded. */
+/** Encodes `grpc-message`: UTF-8, with `%` and all bytes outside printable ASCII percent-encoded. */
 export function encodeGrpcMessage(message: string): string {
   let text = "";
   for (const byte of utf8(message.slice(0, grpcLimits.messageLengthMax))) {
@@ -45,7 +45,7 @@ export function encodeGrpcMessage(message: string): string {
   return text;
 }
 
-/** Never throws: what is no escape stays as it is. */
+/** Decodes `grpc-message`. Invalid escapes are left unchanged. */
 export function decodeGrpcMessage(text: string): string {
   const bytes: number[] = [];
   for (let i = 0; i < text.length; i++) {
@@ -58,7 +58,7 @@ export function decodeGrpcMessage(text: string): string {
 
 const units: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 };
 
-/** `grpc-timeout` in milliseconds; undefined when it is none, or longer than is kept. */
+/** Parses `grpc-timeout` into milliseconds. Returns undefined if it is absent, invalid or over the limit. */
 export function parseGrpcTimeout(text: string | undefined): number | undefined {
   const match = /^([0-9]{1,8})([HMSmun])$/.exec(text ?? "");
   if (match === null) return undefined;

@@ -1,6 +1,6 @@
 import { ConnectionError, errorCode } from "./frames.ts";
 
-/** How often a peer may do what costs us work and brings nothing: a burst, then so many a second. */
+/** A token bucket that limits frames which cost work but make no progress, such as stream resets. */
 export class Allowance {
   readonly #burst: number;
   readonly #perSecond: number;
@@ -16,7 +16,7 @@ export class Allowance {
     this.#at = now();
   }
 
-  /** @throws ConnectionError ENHANCE_YOUR_CALM when nothing is left */
+  /** Takes one token. @throws ConnectionError ENHANCE_YOUR_CALM if none is left */
   spend(): void {
     if (this.#left < 1) {
       const now = this.#now();

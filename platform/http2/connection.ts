@@ -24,23 +24,23 @@ import { Http2Stream, type StreamPort } from "./stream.ts";
 
 export interface Http2Options {
   readonly role: "server" | "client";
-  /** Takes bytes to the other end, in order; resolves when the kernel has them. */
+  /** Writes bytes to the peer, in order. Resolves when the kernel has accepted them. */
   readonly write: (bytes: Uint8Array) => Promise<void>;
-  /** Calls `flush` when what is queued is to be written. Default: in a microtask. */
+  /** Schedules `flush`, which writes the queued frames. Default: in a microtask. */
   readonly defer?: (flush: () => void) => void;
-  /** Ends the transport, behind what was written. */
+  /** Closes the transport after pending writes. */
   readonly end: () => void;
   /** Monotonic milliseconds. */
   readonly now: () => number;
-  /** Server: a request has come; `ended`: without a body. */
+  /** Server only. Called for each request; `ended` means that it has no body. */
   readonly onStream?: (stream: Http2Stream, fields: readonly Field[], ended: boolean) => void;
-  /** Once, after every stream's `onReset`. Null: both sides ended in order. */
+  /** Called once, after every stream's `onReset`. `error` is null for a graceful close. */
   readonly onClose?: (error: Error | null) => void;
-  /** Client: the peer takes no more streams on this connection. */
+  /** Client only. Called when the server sends GOAWAY. */
   readonly onGoAway?: () => void;
-  /** Server: streams a client may have open. */
+  /** Server only. The most streams that a client may have open. */
   readonly concurrentStreamsMax?: number;
-  /** Resets and the like that the peer may send at once; `http2Limits.nuisanceBurst` when left out. */
+  /** The burst limit for resets and similar frames. Default: `http2Limits.nuisanceBurst`. */
   readonly nuisanceBurst?: number;
 }
 
@@ -48,8 +48,8 @@ const preface = new TextEncoder().encode("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 const nothing = new Uint8Array(0);
 
 /**
- * One HTTP/2 connection (RFC 9113), either end. It owns no socket and no timer: bytes come by `receive`, leave by
- * `options.write`. Everything a peer can send is bounded (limits.ts) or ends the connection with GOAWAY.
+ * The client or server end of an HTTP/2 connection (RFC 9113). It has no socket or timer: input arrives through
+ * `receive` and output goes to `options.write`. A peer that exceeds the limits in limits.ts is reset or gets GOAWAY.
  */
 export class Http2Connection {
   readonly #options: Http2Options;
@@ -59,14 +59,14 @@ export class Http2Connection {
   readonly #encoder = new HpackEncoder(http2Limits.headerTableBytes);
   readonly #outbox: Outbox;
   readonly #streams = new Map<number, Http2Stream>();
-  /** Streams with something to send, served in turn. */
+  /** Streams with data to send, served round-robin. */
   #ready: Http2Stream[] = [];
   readonly #resetByUs = new Set<number>();
   readonly #nuisance: Allowance;
   readonly #port: StreamPort;
   #prefaceLeft: number;
   #settingsSeen = false;
-  /** A header block whose CONTINUATIONs are due: nothing else may come before them. */
+  /** A header block that awaits CONTINUATION frames. No other frame may arrive until it is complete. */
   #block: { streamId: number; parts: Uint8Array[]; bytes: number; end: boolean } | null = null;
   #lastPeerStream = 0;
   #nextStream: number;
@@ -77,7 +77,7 @@ export class Http2Connection {
   #receiveWindow: number = http2Limits.connectionWindowBytes;
   #credit = 0;
   #heldBytes = 0;
-  /** The highest of our streams that the peer will answer, once it said so. */
+  /** The last stream ID in the peer's GOAWAY, or null if none was received. */
   #goAwayAt: number | null = null;
   #draining = false;
   #closed = false;
@@ -112,7 +112,7 @@ export class Http2Connection {
     return this.#streams.size;
   }
 
-  /** The peer has said that it takes no more streams, or we have. */
+  /** Whether either side has sent GOAWAY. */
   get goingAway(): boolean {
     return this.#draining || this.#goAwayAt !== null;
   }
@@ -132,7 +132,7 @@ export class Http2Connection {
     return stream;
   }
 
-  /** Takes bytes that the transport has read. Never throws. */
+  /** Processes bytes read from the transport. Never throws. */
   receive(chunk: Uint8Array): void {
     if (this.#closed) return;
     try {
@@ -148,12 +148,12 @@ export class Http2Connection {
     }
   }
 
-  /** The transport has ended. */
+  /** Called when the transport closes. */
   ended(error?: Error): void {
     this.#shut(error ?? (this.#streams.size > 0 ? new Error("The connection ended") : null));
   }
 
-  /** Takes no new streams, and ends when those there are done. */
+  /** Sends GOAWAY, and closes once the open streams have finished. */
   drain(): void {
     if (this.#closed || this.#draining) return;
     this.announceEnd();
@@ -161,8 +161,8 @@ export class Http2Connection {
   }
 
   /**
-   * Takes no new streams and says which still count. With none there it stays open until the caller closes it: a peer that
-   * is just opening a stream hears that nobody has looked at it, and may ask elsewhere.
+   * Sends GOAWAY. An idle connection stays open until the caller closes it, so that a peer that is just opening a
+   * stream learns that it was not processed and can retry elsewhere.
    */
   announceEnd(): void {
     if (this.#closed || this.#draining) return;
@@ -170,7 +170,7 @@ export class Http2Connection {
     this.#writeGoAway(errorCode.noError, "");
   }
 
-  /** Ends now; open streams hear of it. */
+  /** Closes immediately and resets all open streams. */
   close(): void {
     if (this.#closed) return;
     if (!this.#draining) this.#writeGoAway(errorCode.noError, "");
@@ -236,7 +236,7 @@ export class Http2Connection {
     }
     this.#creditConnection(payload.length);
     const data = unpadded(frame, 0);
-    const stream = this.#live(streamId, "DATA");
+    const stream = this.#findStream(streamId, "DATA");
     if (stream === null) return;
     if (stream.remoteEnded) throw new StreamFault(streamId, errorCode.streamClosed, "DATA after the end");
     if (!stream.headersSeen) throw new StreamFault(streamId, errorCode.protocolError, "DATA before HEADERS");
@@ -290,7 +290,7 @@ export class Http2Connection {
     this.#onBlock(block.streamId, concatBytes(block.parts), block.end);
   }
 
-  /** The block is decoded whatever becomes of it: the tables of both ends must stay in step. */
+  /** Handles a header block. It is decoded even if it is then discarded, to keep the HPACK tables in sync. */
   #onBlock(streamId: number, block: Uint8Array, end: boolean): void {
     const fields = this.#decoder.decode(block, http2Limits.headerListBytesMax);
     const known = this.#streams.get(streamId);
@@ -303,7 +303,7 @@ export class Http2Connection {
     if (informational === true) return;
     known.headersSeen = true;
     known.remoteEnded = end;
-    // These announce the length of a body that they do not have (RFC 9113 8.1.1).
+    // HEAD and 304 responses may have a content-length but no body (RFC 9113 8.1.1).
     const isBodiless = known.asksForHead || fields?.[0]?.[1] === "304";
     if (!trailers) known.expectedBytes = isBodiless ? 0 : contentLength(fields ?? []);
     if (end) this.#checkLength(known, true);
@@ -313,10 +313,10 @@ export class Http2Connection {
 
   #onNewStream(streamId: number, fields: Field[] | null, end: boolean): void {
     if (!this.#server || streamId % 2 === 0 || streamId <= this.#lastPeerStream) {
-      return void this.#live(streamId, "HEADERS");
+      return void this.#findStream(streamId, "HEADERS");
     }
     this.#lastPeerStream = streamId;
-    if (this.#draining) return; // it has been told which streams count
+    if (this.#draining) return; // GOAWAY has told the peer that this stream will be ignored.
     if (this.#streams.size >= (this.#options.concurrentStreamsMax ?? http2Limits.concurrentStreamsMax)) {
       throw new StreamFault(streamId, errorCode.refusedStream, "Too many streams");
     }
@@ -336,8 +336,8 @@ export class Http2Connection {
     if (fault !== null) throw new StreamFault(streamId, errorCode.protocolError, fault);
   }
 
-  /** The open stream; null for one that is over, whose late frames are dropped. Throws when there never was one. */
-  #live(streamId: number, what: string): Http2Stream | null {
+  /** Returns the open stream, or null if late frames for it are to be ignored. Throws if it was never opened. */
+  #findStream(streamId: number, what: string): Http2Stream | null {
     const stream = this.#streams.get(streamId);
     if (stream !== undefined) return stream;
     if (this.#isIdle(streamId)) {
@@ -493,7 +493,7 @@ export class Http2Connection {
         if (stream.closed) continue;
         if (this.#sendOne(stream)) sent = true;
         const more = stream.bufferedBytes > 0 || stream.endsNow;
-        // Without a window of its own it comes back by WINDOW_UPDATE.
+        // A stream whose window is exhausted is requeued on WINDOW_UPDATE.
         if (more && (stream.sendWindow > 0 || stream.endsNow)) this.#enqueue(stream, false);
       }
       if (!sent) return;
@@ -507,7 +507,7 @@ export class Http2Connection {
     if (piece === null) return endsNow;
     this.#sendWindow -= piece.length;
     stream.sendWindow -= piece.length;
-    // The stream's owner has given the bytes away: they are copied once, into the transport's buffer.
+    // The payload is queued by reference, and copied only once, into the transport's buffer.
     this.#outbox.push(encodeHead(frameType.data, piece.end ? flag.endStream : 0, stream.id, piece.length));
     for (const part of piece.parts) this.#outbox.push(part);
     return true;
@@ -523,7 +523,7 @@ export class Http2Connection {
     stream.credit = 0;
   }
 
-  /** The connection's window only keeps the peer from overrunning the reader: what streams hold has its own bound. */
+  /** Replenishes the connection window as data arrives. Data buffered in streams is limited separately. */
   #creditConnection(bytes: number): void {
     this.#credit += bytes;
     if (this.#credit < http2Limits.connectionWindowBytes / 4) return;
@@ -532,12 +532,12 @@ export class Http2Connection {
     this.#credit = 0;
   }
 
-  /** One side has ended; with both, the stream is over. */
+  /** Called when one side of a stream ends. Removes the stream once both have. */
   #done(stream: Http2Stream): void {
     if (stream.closed || !stream.localEnded) return;
     if (!stream.remoteEnded) {
       if (!this.#server) return;
-      // The whole answer is out: the client need not go on with its request (RFC 9113 8.1).
+      // The response is complete, so tell the client to stop sending its request (RFC 9113 8.1).
       this.#write(frameType.rstStream, 0, stream.id, uint32(errorCode.noError));
       this.#remember(stream.id);
     }
@@ -621,7 +621,7 @@ export class Http2Connection {
     if (!this.#closed) this.#outbox.push(encodeFrame(type, flags, streamId, payload));
   }
 
-  /** Handles an error that `receive` caught: GOAWAY says why, and then the connection ends. */
+  /** Handles an error from `receive` by sending GOAWAY with its code and closing the connection. */
   #fail(error: unknown): void {
     if (this.#closed) return;
     if (error instanceof ConnectionError) this.#writeGoAway(error.code, error.message);

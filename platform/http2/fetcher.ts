@@ -8,15 +8,15 @@ import type { Field } from "./hpack_table.ts";
 import type { Http2Stream } from "./stream.ts";
 
 export interface Call {
-  /** With the pseudo-fields. */
+  /** The request headers, including pseudo-headers. */
   readonly fields: readonly Field[];
   readonly body: Uint8Array | null;
   readonly signal: AbortSignal | null;
 }
 
 /**
- * Requests to one server, over as many connections as they need. All that are made in one turn of the event loop leave in
- * one write, and all that wait for a connection share one dial.
+ * Sends requests to one server, opening connections as needed. Requests made in the same event loop turn share a write,
+ * and requests that wait for a connection share a dial.
  */
 export class Http2Fetcher {
   readonly #dial: (signal: AbortSignal) => Promise<Http2Connection>;
@@ -45,7 +45,7 @@ export class Http2Fetcher {
     throw new NetworkError("The server takes no request", { notSent: true });
   }
 
-  /** Closes all connections, which fails the requests under way. */
+  /** Closes all connections, which fails the requests in flight. */
   close(): void {
     this.#closing.abort();
     for (const connection of this.#connections.splice(0)) connection.close();
@@ -69,7 +69,7 @@ function unlessAborted(work: Promise<void>, signal: AbortSignal | null): Promise
   });
 }
 
-/** `refused`: the server has not looked at it, so even a write may be sent again (RFC 9113 8.7). */
+/** Sends one request. "refused" means that the server did not process it, so any retry is safe (RFC 9113 8.7). */
 function exchange(connection: Http2Connection, { fields, body, signal }: Call): Promise<Response | "refused"> {
   return new Promise((resolve, reject) => {
     const stream = connection.open(fields, body === null);
@@ -81,14 +81,14 @@ function exchange(connection: Http2Connection, { fields, body, signal }: Call): 
     stream.onReset = (code, reason) => {
       finish();
       if (code === errorCode.refusedStream && !stream.headersSeen) resolve("refused");
-      // A server that has answered in full may stop the rest of the request.
+      // A reset after a complete response only stops the request body, and is not an error.
       else if (!isWhole) fail(signal?.aborted ? signal.reason : new NetworkError(`The answer broke off: ${reason}`));
     };
     stream.onHeaders = (head, ended) => {
       const init = { status: Number(head[0]?.[1]), headers: head.slice(1) as [string, string][] };
       const reader = ended || (stream.expectedBytes ?? Infinity) <= http2GatheredAnswerBytes
-        ? gathering(stream, init, resolve, reject)
-        : streaming(stream, init, resolve);
+        ? bufferedBodyReader(stream, init, resolve, reject)
+        : streamingBodyReader(stream, init, resolve);
       fail = reader.fail;
       stream.onData = (bytes, last) => {
         reader.take(bytes, last);
@@ -105,12 +105,12 @@ function exchange(connection: Http2Connection, { fields, body, signal }: Call): 
 const nothing = new Uint8Array(0);
 
 interface BodyReader {
-  /** @param bytes valid until it returns */
+  /** @param bytes valid only during the call */
   take(bytes: Uint8Array, last: boolean): void;
   fail(error: unknown): void;
 }
 
-function gathering(
+function bufferedBodyReader(
   stream: Http2Stream,
   init: ResponseInit,
   resolve: (response: Response) => void,
@@ -129,8 +129,12 @@ function gathering(
   };
 }
 
-/** The server's window opens as the body is read. What came before a failure is delivered before it. */
-function streaming(stream: Http2Stream, init: ResponseInit, resolve: (response: Response) => void): BodyReader {
+/** Streams a response body with backpressure. Data received before a failure is delivered before the error. */
+function streamingBodyReader(
+  stream: Http2Stream,
+  init: ResponseInit,
+  resolve: (response: Response) => void,
+): BodyReader {
   const queue: Uint8Array<ArrayBuffer>[] = [];
   let end: "not yet" | "in order" | { readonly error: unknown } = "not yet";
   let wake = () => {};

@@ -45,7 +45,7 @@ export const setting = {
   maxHeaderListSize: 6,
 } as const;
 
-/** The peer broke the protocol: the connection ends with GOAWAY and this code. */
+/** A protocol violation that ends the whole connection, with GOAWAY and this code. */
 export class ConnectionError extends Error {
   override readonly name = "ConnectionError";
   readonly code: number;
@@ -55,7 +55,7 @@ export class ConnectionError extends Error {
   }
 }
 
-/** The stream alone ends, with RST_STREAM and this code. */
+/** An error that ends only one stream, with RST_STREAM and this code. */
 export class StreamFault extends Error {
   override readonly name = "StreamFault";
   readonly streamId: number;
@@ -112,7 +112,7 @@ export function writeUint32(bytes: Uint8Array, at: number, value: number): void 
   bytes[at + 3] = value;
 }
 
-/** Cuts the incoming bytes into frames. Its memory is one frame. */
+/** Splits incoming bytes into frames. It buffers at most one frame. */
 export class FrameReader {
   readonly #carry = new Uint8Array(headerBytes + http2Limits.frameBytesMax);
   #carried = 0;

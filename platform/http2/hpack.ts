@@ -3,16 +3,16 @@ import { fromLatin1, toLatin1 } from "../../base/bytes.ts";
 import { DynamicTable, type Field, fieldSize, staticTable } from "./hpack_table.ts";
 import { decodeHuffman, encodeHuffman, huffmanLength } from "./huffman.ts";
 
-/** The bytes are no header block: the two ends no longer agree on their tables, and the connection is lost. */
+/** An invalid header block. The HPACK tables are then out of sync, so the connection must close. */
 export class HpackError extends Error {
   override readonly name = "HpackError";
 }
 
 const firstDynamic = staticTable.length + 1;
-/** No integer of a block we take needs more. */
+/** The largest HPACK integer that is accepted. */
 const integerMax = 2 ** 24;
 
-/** Header compression of one direction (RFC 7541), the receiving end. */
+/** Decodes HPACK header blocks (RFC 7541) for one direction of a connection. */
 export class HpackDecoder {
   readonly #table: DynamicTable;
   readonly #tableBytesMax: number;
@@ -25,7 +25,7 @@ export class HpackDecoder {
   }
 
   /**
-   * The fields of one whole block; null when they are over `listBytesMax` together (the tables stay in step).
+   * Decodes a header block. Returns null if its fields exceed `listBytesMax`, but still updates the table.
    * @throws HpackError
    */
   decode(block: Uint8Array, listBytesMax: number): Field[] | null {
@@ -42,7 +42,7 @@ export class HpackDecoder {
     return size > listBytesMax ? null : fields;
   }
 
-  /** Null: a change of the table's size, which may only come first. */
+  /** Reads one field. Returns null for a table size update, which is only allowed at the start of a block. */
   #field(first: boolean): Field | null {
     const byte = this.#bytes[this.#at] as number;
     if ((byte & 0x80) !== 0) return this.#indexed(this.#integer(7));
@@ -51,7 +51,7 @@ export class HpackDecoder {
       this.#table.add(field);
       return field;
     }
-    if ((byte & 0x20) === 0) return this.#literal(4); // not indexed, or never
+    if ((byte & 0x20) === 0) return this.#literal(4); // A literal "without indexing" or "never indexed".
     const size = this.#integer(5);
     if (!first) throw new HpackError("A table's size changes in the middle of a block");
     if (size > this.#tableBytesMax) throw new HpackError(`A table of ${size} bytes is over the announced bound`);
@@ -87,7 +87,7 @@ export class HpackDecoder {
 
   #integer(prefixBits: number): number {
     const mask = (1 << prefixBits) - 1;
-    let value = (this.#bytes[this.#at++] as number) & mask; // the caller has seen this byte
+    let value = (this.#bytes[this.#at++] as number) & mask; // The caller has checked that this byte exists.
     if (value < mask) return value;
     for (let shift = 0;; shift += 7) {
       const byte = this.#bytes[this.#at++];
@@ -99,7 +99,7 @@ export class HpackDecoder {
   }
 }
 
-/** Numbers by name and value. A key joined of both would be built and hashed anew for every field that is sent. */
+/** Maps header fields to numbers. Nested maps avoid building and hashing a combined key for every field sent. */
 class FieldMap {
   readonly #byName = new Map<string, Map<string, number>>();
 
@@ -120,7 +120,7 @@ class FieldMap {
 const staticFields = new FieldMap();
 for (const [i, field] of staticTable.entries()) staticFields.set(field, i + 1);
 const staticNames = new Map([...staticTable].reverse().map(([name], i) => [name, staticTable.length - i]));
-/** These fields are not indexed: both ends must not remember some (RFC 7541 7.1.3), and others hardly ever repeat. */
+/** Fields that are never indexed, because they are sensitive (RFC 7541 7.1.3) or rarely repeat. */
 const secret: ReadonlySet<string> = new Set(["authorization", "cookie", "token"]);
 const oneOff: ReadonlySet<string> = new Set([
   ":path",
@@ -132,7 +132,7 @@ const oneOff: ReadonlySet<string> = new Set([
 ]);
 const rememberedBytesMax = 256;
 
-/** The sending end. */
+/** Encodes HPACK header blocks for one direction of a connection. */
 export class HpackEncoder {
   readonly #known = new FieldMap();
   readonly #table: DynamicTable;
@@ -140,7 +140,7 @@ export class HpackEncoder {
   #smallest: number | null = null;
   #out: number[] = [];
 
-  /** @param tableBytesMax what we want to remember at most, whatever the other end would */
+  /** @param tableBytesMax the limit of the dynamic table, even if the peer allows more */
   constructor(tableBytesMax: number) {
     this.#ownBytesMax = tableBytesMax;
     this.#table = new DynamicTable(tableBytesMax, (field, serial) => {
@@ -148,7 +148,7 @@ export class HpackEncoder {
     });
   }
 
-  /** The other end's SETTINGS_HEADER_TABLE_SIZE. */
+  /** Applies the peer's SETTINGS_HEADER_TABLE_SIZE. */
   allow(tableBytes: number): void {
     const size = Math.min(tableBytes, this.#ownBytesMax);
     if (size === this.#table.sizeMax && this.#smallest === null) return;
@@ -184,10 +184,10 @@ export class HpackEncoder {
     if (!remember) return;
     this.#known.set(field, this.#table.serial);
     this.#table.add(field);
-    if (this.#table.get(0) !== field) this.#known.delete(field); // it was over the table's bound
+    if (this.#table.get(0) !== field) this.#known.delete(field); // The field was too large for the table.
   }
 
-  /** @param shorten by the Huffman code: not what is sent with every request, where the few bytes are not worth both ends' time */
+  /** @param shorten whether to try Huffman coding, which is not worth the CPU for values sent with every request */
   #text(text: string, shorten: boolean): void {
     const raw = shorten ? fromLatin1(text) : null;
     if (raw !== null && huffmanLength(raw) < raw.length) {

@@ -1,4 +1,4 @@
-/** A header field: a name in lower case and a value, one character a byte. */
+/** A header field: a lower-case name and a latin1 value. */
 export type Field = readonly [name: string, value: string];
 
 /** RFC 7541 Appendix A. Its first entry has index 1. */
@@ -67,12 +67,12 @@ www-authenticate`.split("\n").map((line): Field => {
   return [name, value];
 });
 
-/** Bytes a field counts for in a table (RFC 7541 4.1) and in a header list (RFC 9113 6.5.2). */
+/** Returns a field's size as counted in a table (RFC 7541 4.1) and a header list (RFC 9113 6.5.2). */
 export function fieldSize([name, value]: Field): number {
   return name.length + value.length + 32;
 }
 
-/** The fields that both ends remember, the newest first. Its size stays within a bound that the decoder's end sets. */
+/** HPACK's dynamic table, indexed newest first. The decoding side sets its maximum size. */
 export class DynamicTable {
   /** The oldest first. */
   readonly #fields: Field[] = [];
@@ -81,7 +81,7 @@ export class DynamicTable {
   #sizeMax: number;
   #serial = 0;
 
-  /** @param evicted is told of each field that leaves, and its serial number, from 0 */
+  /** @param evicted called with each evicted field and its 0-based serial number */
   constructor(sizeMax: number, evicted: (field: Field, serial: number) => void = () => {}) {
     this.#sizeMax = sizeMax;
     this.#evicted = evicted;
@@ -91,17 +91,17 @@ export class DynamicTable {
     return this.#sizeMax;
   }
 
-  /** How many fields were ever added: the serial number of the next. */
+  /** The number of fields ever added, which is also the next field's serial number. */
   get serial(): number {
     return this.#serial;
   }
 
-  /** @param index 0: the newest */
+  /** Returns the field at `index`, where 0 is the newest. */
   get(index: number): Field | undefined {
     return this.#fields[this.#fields.length - 1 - index];
   }
 
-  /** A field over the bound empties the table, and is no error (RFC 7541 4.4). */
+  /** Adds a field. One that is larger than the table just empties it (RFC 7541 4.4). */
   add(field: Field): void {
     const size = fieldSize(field);
     this.#evictTo(this.#sizeMax - size);

@@ -1,8 +1,8 @@
 import { brief } from "../../base/byte_pool.ts";
 
 /**
- * The static Huffman code of HPACK (RFC 7541 Appendix B). The code is canonical: codes of one length follow the symbols'
- * order, shorter ones come first. So the lengths are the whole table.
+ * The code length of each symbol in HPACK's Huffman code (RFC 7541 Appendix B). The code is canonical, so the lengths
+ * determine the codes.
  */
 const lengths: readonly number[] = [
   ...[13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28, 28, 28, 28, 28],
@@ -50,12 +50,12 @@ function canonical(): Code {
 }
 
 function at(symbol: number): number {
-  return lengths[symbol] as number; // 257 lengths, one for each symbol
+  return lengths[symbol] as number; // There is a length for each of the 257 symbols.
 }
 
 const code = canonical();
 
-/** How many bytes {@linkcode encodeHuffman} would make of it. */
+/** Returns the length of the output of {@linkcode encodeHuffman} for `text`. */
 export function huffmanLength(text: Uint8Array): number {
   let bits = 0;
   for (let i = 0; i < text.length; i++) bits += at(text[i] as number);
@@ -65,7 +65,7 @@ export function huffmanLength(text: Uint8Array): number {
 export function encodeHuffman(text: Uint8Array): Uint8Array {
   const out = brief.take(huffmanLength(text));
   let position = 0;
-  let pending = 0; // at most 7 + 30 bits: beyond 32, so no shifts
+  let pending = 0; // Holds up to 37 bits, too many for JavaScript's shifts.
   let bits = 0;
   for (let i = 0; i < text.length; i++) {
     const symbol = text[i] as number;
@@ -78,12 +78,12 @@ export function encodeHuffman(text: Uint8Array): Uint8Array {
       pending -= byte * 2 ** bits;
     }
   }
-  // Filled up with the first bits of the end-of-string code, which are ones.
+  // Pad with ones, which are the leading bits of the end-of-string code.
   if (bits > 0) out[position] = (pending * 2 ** (8 - bits)) | (0xff >> bits);
   return out;
 }
 
-/** Null when the bytes are no such code: a whole end-of-string symbol, or a padding over 7 bits or not all ones. */
+/** Returns null for invalid input: an end-of-string symbol, or padding that exceeds 7 bits or is not all ones. */
 export function decodeHuffman(bytes: Uint8Array): Uint8Array | null {
   const out = brief.take(Math.floor((bytes.length * 8) / 5) + 1);
   let size = 0;

@@ -6,33 +6,33 @@ export const http2Limits = {
   frameBytesMax: 16_384,
   /** SETTINGS_HEADER_TABLE_SIZE of both directions; the protocol's default. */
   headerTableBytes: 4_096,
-  /** One header block as it travels: HEADERS and all its CONTINUATIONs. */
+  /** The encoded size of one header block, including its CONTINUATION frames. */
   headerBlockBytesMax: 64 * 1024,
-  /** CONTINUATION frames of one block (CVE-2024-27316: a flood of small ones). */
+  /** The most CONTINUATION frames per header block, to prevent floods (CVE-2024-27316). */
   continuationsMax: 16,
   /** SETTINGS_MAX_HEADER_LIST_SIZE: decoded names and values plus 32 a field (RFC 9113 6.5.2). */
   headerListBytesMax: 64 * 1024,
   /** SETTINGS_MAX_CONCURRENT_STREAMS. */
   concurrentStreamsMax: 2_048,
-  /** SETTINGS_INITIAL_WINDOW_SIZE: what one stream may send before its receiver has taken it. */
+  /** SETTINGS_INITIAL_WINDOW_SIZE: the unconsumed bytes that the peer may send on one stream. */
   streamWindowBytes: 4 * 1024 ** 2,
   connectionWindowBytes: 16 * 1024 ** 2,
-  /** Received and not yet taken by their owners, over all streams; beyond it the stream that grows is refused. */
+  /** The limit on received but unconsumed data across all streams. The stream that exceeds it is reset. */
   heldBytesMax: 64 * 1024 ** 2,
-  /** Above this many bytes that the transport has not taken, DATA waits in its streams. */
+  /** While more than this is waiting for the transport, DATA stays queued in its streams. */
   transportHighWaterBytes: 256 * 1024,
-  /** The largest write to the transport. Above it a fresh buffer costs more in page faults than a second call. */
+  /** The largest coalesced write. Above it, page faults in a new buffer cost more than a second write. */
   transportWriteBytes: 64 * 1024,
-  /** Writes up to this size get a buffer of their own: a connection that makes no larger ones keeps none. */
+  /** Writes up to this size skip the reusable buffer, so a connection with only small writes never allocates it. */
   transportSmallWriteBytes: 8 * 1024,
-  /** Above this the other end reads nothing while it makes us answer (PING, SETTINGS, resets): it is cut off. */
+  /** Disconnects a peer that keeps triggering replies (PING, SETTINGS, resets) while this much output is unread. */
   transportBytesMax: 8 * 1024 ** 2,
-  /** Streams the peer may reset, empty DATA frames and the like it may send, at once, and per second after that (CVE-2023-44487). */
+  /** The burst size and sustained rate allowed for stream resets, empty DATA frames and the like (CVE-2023-44487). */
   nuisanceBurst: 1_000,
   nuisancePerSecond: 200,
-  /** Ids of streams that we have reset, whose late frames are no error. */
+  /** How many locally reset stream IDs are remembered, so that their late frames can be ignored. */
   resetMemory: 1_024,
-  /** Largest window and frame that RFC 9113 knows. */
+  /** The largest window and frame sizes that RFC 9113 allows. */
   windowMax: 2 ** 31 - 1,
   frameBytesCeiling: 2 ** 24 - 1,
 } as const;

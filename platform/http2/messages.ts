@@ -1,6 +1,6 @@
 import type { Field } from "./hpack_table.ts";
 
-/** Fields that belong to HTTP/1.1's connections (RFC 9113 8.2.2). */
+/** Connection-specific HTTP/1.1 headers, which HTTP/2 forbids (RFC 9113 8.2.2). */
 const connectionFields: ReadonlySet<string> = new Set([
   "connection",
   "keep-alive",
@@ -12,7 +12,7 @@ const requestPseudo: ReadonlySet<string> = new Set([":method", ":scheme", ":path
 
 export type MessageKind = "request" | "response" | "trailers";
 
-/** Says why a header list is malformed (RFC 9113 8.2 and 8.3), or returns null. */
+/** Returns the reason why a header list is malformed (RFC 9113 8.2 and 8.3), or null if it is valid. */
 export function malformed(fields: readonly Field[], kind: MessageKind): string | null {
   const pseudo = new Set<string>();
   let regular = false;
@@ -40,7 +40,7 @@ export function malformed(fields: readonly Field[], kind: MessageKind): string |
   return fields.some(([name, value]) => name === ":path" && value === "") ? ":path is empty" : null;
 }
 
-/** The announced length of the body; undefined when none is announced, NaN when it is no number. */
+/** Returns the content-length, undefined if it is absent, or NaN if it is invalid. */
 export function contentLength(fields: readonly Field[]): number | undefined {
   const value = fields.find(([name]) => name === "content-length")?.[1];
   if (value === undefined) return undefined;

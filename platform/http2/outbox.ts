@@ -3,11 +3,11 @@ import { toError } from "../../base/errors.ts";
 import { http2Limits } from "./limits.ts";
 
 /**
- * The queue for the transport. Everything queued in one turn of the event loop leaves together, in writes of at most
+ * The output queue of a connection. Data queued in one event loop turn is coalesced into writes of at most
  * `http2Limits.transportWriteBytes`.
  */
 export class Outbox {
-  /** The bytes are its own until it resolves. */
+  /** The bytes must not be modified until the promise resolves. */
   readonly #write: (bytes: Uint8Array) => Promise<void>;
   readonly #drained: () => void;
   readonly #failed: (error: Error) => void;
@@ -17,7 +17,7 @@ export class Outbox {
   #writing = false;
   #closed = false;
   #onEmpty: (() => void) | null = null;
-  /** For large writes, made when the first one comes. */
+  /** A reusable buffer for large writes, allocated lazily. */
   #buffer: Uint8Array | null = null;
 
   constructor(
@@ -32,7 +32,7 @@ export class Outbox {
     this.#failed = failed;
   }
 
-  /** Queued or on its way, not yet taken by the kernel. */
+  /** The bytes that the kernel has not accepted yet. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -46,7 +46,7 @@ export class Outbox {
     this.#defer(() => void this.#flush());
   }
 
-  /** Takes no more, writes what is there, then calls `then`. */
+  /** Stops accepting data, flushes the queue and then calls `then`. */
   end(then: () => void): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -54,7 +54,7 @@ export class Outbox {
     else then();
   }
 
-  /** The transport is gone: what is left is dropped. A no-op after {@linkcode end}. */
+  /** Discards the queue after the transport has closed. It is a no-op after {@linkcode end}. */
   close(then: () => void): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -78,7 +78,7 @@ export class Outbox {
     this.#onEmpty = null;
   }
 
-  /** Valid until the next write. Large writes share a buffer: a fresh one each would be paid for in page faults. */
+  /** Concatenates `parts`. Large results reuse one buffer to avoid page faults, and are valid until the next write. */
   #joined(parts: readonly Uint8Array[], length: number): Uint8Array {
     if (length <= http2Limits.transportSmallWriteBytes || length > http2Limits.transportWriteBytes) {
       return brief.concat(parts);

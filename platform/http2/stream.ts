@@ -4,10 +4,10 @@ import type { Field } from "./hpack_table.ts";
 /** The operations that a stream needs of its connection. */
 export interface StreamPort {
   writeHeaders(stream: Http2Stream, fields: readonly Field[], end: boolean): void;
-  /** There is something to send. */
+  /** Called when the stream has data to send. */
   ready(stream: Http2Stream): void;
   reset(stream: Http2Stream, code: number): void;
-  /** The owner has taken `bytes` of what was received. */
+  /** Called when the application has consumed `bytes` of received data. */
   taken(stream: Http2Stream, bytes: number): void;
   /** Both sides have ended. */
   done(stream: Http2Stream): void;
@@ -21,47 +21,47 @@ export interface Piece {
 }
 
 /**
- * One request and its answer. Set the callbacks in the turn in which the stream was handed over; they run synchronously,
- * and `onReset` is the last when the stream does not end in order on both sides.
+ * An HTTP/2 stream. Set its callbacks in the same tick in which you receive it; they run synchronously. If the stream
+ * does not end cleanly in both directions, `onReset` is the last callback.
  */
 export class Http2Stream {
   readonly id: number;
-  /** Header lists after the first of a server's stream: a client's answer, and trailers of either. */
+  /** Called with response headers on a client, and with trailers on either side. */
   onHeaders: (fields: readonly Field[], ended: boolean) => void = () => {};
-  /** `bytes` is a view, valid until the callback returns. Say {@linkcode taken} when they no longer take memory. */
+  /** `bytes` is valid only during the callback. Call {@linkcode taken} once the data is consumed. */
   onData: (bytes: Uint8Array, ended: boolean) => void = () => {};
-  /** @param code of RST_STREAM; `refusedStream`: the peer has not looked at it @param reason for people */
+  /** Called with the RST_STREAM code and a readable reason. `refusedStream` means the request was not processed. */
   onReset: (code: number, reason: string) => void = () => {};
-  /** The queue has been handed over whole. */
+  /** Called when the send queue becomes empty. */
   onDrained: () => void = () => {};
 
   readonly #port: StreamPort;
   #queue: Uint8Array[] = [];
-  /** Where in the queue the next piece is: a long one is not moved up for each. */
+  /** The index of the next part in the queue, which avoids shifting a long array. */
   #head = 0;
   #queuedBytes = 0;
   #trailers: readonly Field[] | null = null;
   #sendEnded = false;
-  /** Everything up to the end was handed over. */
+  /** Whether END_STREAM has been passed to the connection. */
   localEnded = false;
   remoteEnded = false;
-  /** Nothing is sent or delivered any more. */
+  /** Once true, nothing more is sent or delivered. */
   closed = false;
 
-  /** Kept by the connection. */
+  /** The flow control windows, which the connection maintains. */
   sendWindow: number;
   receiveWindow: number;
-  /** Received and not yet {@linkcode taken}. */
+  /** The bytes received but not yet reported to {@linkcode taken}. */
   held = 0;
-  /** Taken, and not yet told the peer. */
+  /** The consumed bytes not yet returned to the peer in a WINDOW_UPDATE. */
   credit = 0;
-  /** The body's announced length, and what came of it. */
+  /** The body's content-length, if it has one. */
   expectedBytes: number | undefined;
   receivedBytes = 0;
   headersSeen = false;
-  /** A client's HEAD. */
+  /** Whether this is a client's HEAD request. */
   asksForHead = false;
-  /** In the connection's list of streams with something to send. */
+  /** Whether the stream is in the connection's list of streams with data to send. */
   queued = false;
 
   constructor(id: number, port: StreamPort, windows: { send: number; receive: number }) {
@@ -71,7 +71,7 @@ export class Http2Stream {
     this.receiveWindow = windows.receive;
   }
 
-  /** Bytes that wait for the peer's window or the transport. The caller bounds it. */
+  /** The bytes waiting for the peer's window or the transport. The caller must limit them. */
   get bufferedBytes(): number {
     return this.#queuedBytes;
   }
@@ -84,12 +84,12 @@ export class Http2Stream {
     if (end) this.#finish();
   }
 
-  /** Takes the bytes over: the caller changes them no more. */
+  /** Queues data without copying it. The caller must not modify `bytes` afterwards. */
   sendData(bytes: Uint8Array, end = false): void {
     this.sendParts([bytes], end);
   }
 
-  /** The same for bytes in several places, which share frames. */
+  /** Like `sendData`, for several buffers that may share a frame. */
   sendParts(parts: readonly Uint8Array[], end = false): void {
     if (this.closed || this.#sendEnded) return;
     this.#sendEnded = end;
@@ -100,7 +100,7 @@ export class Http2Stream {
     this.#port.ready(this);
   }
 
-  /** Ends the stream with trailers, behind all data. */
+  /** Ends the stream with trailers, which are sent after all queued data. */
   sendTrailers(fields: readonly Field[]): void {
     if (this.closed || this.#sendEnded) return;
     this.#sendEnded = true;
@@ -117,8 +117,8 @@ export class Http2Stream {
   }
 
   /**
-   * For the connection: what goes into the next frame, at most `bytesMax`, as views; `end` when it is the last. Null:
-   * nothing that may go now. Trailers are written by the way.
+   * Internal. Returns up to `bytesMax` bytes for the next DATA frame, or null if there is nothing to send now. Once the
+   * queue is empty, it also writes any pending trailers.
    */
   next(bytesMax: number): Piece | null {
     if (this.#queuedBytes === 0) {
@@ -151,12 +151,12 @@ export class Http2Stream {
     return { parts, length, end: false };
   }
 
-  /** For the connection: a frame without data is to be sent, trailers or the end, whatever the window. */
+  /** Internal. Whether only trailers or an empty END_STREAM frame remain, which need no flow control window. */
   get endsNow(): boolean {
     return this.#sendEnded && !this.localEnded && this.#queuedBytes === 0;
   }
 
-  /** For the connection: the stream is over. */
+  /** Internal. Marks the stream as closed and discards its queue. */
   close(): void {
     this.closed = true;
     this.#queue = [];
@@ -166,7 +166,7 @@ export class Http2Stream {
 
   #last(piece: Piece): Piece {
     this.localEnded = true;
-    // After the caller has written the frame.
+    // Finish only after the caller has written the frame.
     queueMicrotask(() => this.#finish());
     return piece;
   }

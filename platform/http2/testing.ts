@@ -3,7 +3,7 @@ import { HpackDecoder, HpackEncoder } from "./hpack.ts";
 import { Http2Connection, type Http2Options } from "./connection.ts";
 import { encodeFrame, type Frame, FrameReader } from "./frames.ts";
 
-/** For tests: the two ends of a connection in one process, each chunk delivered in a microtask of its own. */
+/** Connects a client and a server in memory, for tests. Each chunk is delivered in its own microtask. */
 export function connectedPair(
   server: Pick<Http2Options, "onStream" | "onClose" | "concurrentStreamsMax">,
   client: Pick<Http2Options, "onClose" | "onGoAway"> = {},
@@ -19,12 +19,12 @@ export function connectedPair(
   return { server: ends.server, client: ends.client };
 }
 
-/** Lets everything that waits in microtasks happen. */
+/** Lets pending microtasks run. */
 export async function settle(rounds = 50): Promise<void> {
   for (let i = 0; i < rounds; i++) await Promise.resolve();
 }
 
-/** For tests: a client that sends any frames, sound or not, to a server's end, and reads what comes back. */
+/** A test client that sends arbitrary frames, valid or not, to an in-memory server and records its output. */
 export class RawClient {
   readonly connection: Http2Connection;
   readonly frames: { type: number; flags: number; streamId: number; payload: Uint8Array }[] = [];
@@ -52,7 +52,7 @@ export class RawClient {
     });
   }
 
-  /** The preface and empty SETTINGS. */
+  /** Sends the connection preface and an empty SETTINGS frame. */
   greet(): this {
     this.raw(new TextEncoder().encode("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
     return this.frame(4, 0, 0, []);
@@ -71,7 +71,7 @@ export class RawClient {
     return this.#encoder.encode(fields);
   }
 
-  /** HEADERS of a request; `end`: without a body. */
+  /** Sends a request's HEADERS frame. The request has no body unless `end` is false. */
   request(streamId: number, options: { end?: boolean; fields?: readonly Field[] } = {}): this {
     const fields = options.fields ?? requestFields;
     return this.frame(1, 0x4 | (options.end === false ? 0 : 0x1), streamId, this.block(fields));
@@ -81,7 +81,7 @@ export class RawClient {
     return this.#decoder.decode(payload, 1e6);
   }
 
-  /** `GOAWAY 1`, `RST 5 8`, `HEADERS 1`...: what the server said, but for its SETTINGS and windows. */
+  /** Summarizes the server's frames, such as `GOAWAY 1` or `RST 5 8`, omitting SETTINGS and WINDOW_UPDATE. */
   async heard(): Promise<string[]> {
     await settle();
     const names = ["DATA", "HEADERS", "", "RST", "", "", "PING", "GOAWAY"];

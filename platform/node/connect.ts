@@ -1,9 +1,9 @@
 import { connect, type Socket } from "node:net";
 
 /**
- * Opens the TCP connection that a TLS socket is then put on. Every TLS client of `node:tls` and `node:https` must dial this
- * way: Deno 2.9.6 never frees a TLS socket that is destroyed before its TCP connection is made, which costs 28 kB each time.
- * Rejects with the signal's reason or the socket's error.
+ * Opens a TCP connection to wrap in TLS. All `node:tls` and `node:https` clients must dial this way, because Deno 2.9.6
+ * leaks 28 kB for each TLS socket that is destroyed before it connects. Rejects with the signal's reason or the
+ * socket's error.
  */
 export function connectTcp(host: string, port: number, signal?: AbortSignal): Promise<Socket> {
   return new Promise((resolve, reject) => {

@@ -4,10 +4,10 @@ import type { Duplex } from "node:stream";
 import { type HttpClient, type HttpClientOptions, NetworkError } from "../mod.ts";
 import { connectTcp } from "./connect.ts";
 
-/** Sockets of one client; a watch has one to itself for as long as it is open. */
+/** The most sockets per client. Each open watch occupies one. */
 const maxSockets = 256;
 
-/** HTTP/1.1 over node:https. Whether HTTP/2 is offered makes no difference: node:https does not speak it. */
+/** Creates an HTTP/1.1 client on node:https, which does not support HTTP/2. The `http2` option is ignored. */
 export function createHttpClient({ tls = {}, overrides = {} }: HttpClientOptions): HttpClient {
   const { serverName, skipVerify = false, proxyUrl, headers = {} } = overrides;
   const settings = { ...tls, servername: serverName, rejectUnauthorized: !skipVerify };
@@ -51,7 +51,7 @@ async function createAgent(isSecure: boolean, proxy: string | undefined): Promis
   const options = { keepAlive: true, maxSockets };
   if (proxy === undefined) return isSecure ? new TcpFirstAgent(options) : new PlainAgent(options);
   if (proxy.startsWith("socks5:")) {
-    // Go lets a SOCKS proxy resolve the name, which this library does for socks5h only.
+    // Like Go, let the SOCKS proxy resolve the host name. This library does that only for socks5h.
     return new (await import("socks-proxy-agent")).SocksProxyAgent(proxy.replace(":", "h:"), options);
   }
   const { HttpProxyAgent, HttpsProxyAgent } = await import("hpagent");
@@ -109,7 +109,7 @@ function flat(headers: IncomingMessage["headers"]): Headers {
   return all;
 }
 
-/** The body, read as fast as it is taken; cancelling it ends the connection. */
+/** Streams a response body with backpressure. Cancelling it closes the connection. */
 function streamOf(
   response: IncomingMessage,
   signal: AbortSignal | null,

@@ -9,7 +9,7 @@ import { createHttpClient } from "./http_client.ts";
 
 export { kubeconfigHost } from "./kubeconfig_host.ts";
 
-/** The effects that an API client needs, on Node: no disk, server or process. */
+/** The subset of the platform that an API client needs on Node, without disk, server or process access. */
 export interface NodePlatform {
   readonly clock: Clock;
   readonly timers: Timers;

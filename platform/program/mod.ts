@@ -1,8 +1,8 @@
 import { fileURLToPath } from "node:url";
 
 /**
- * The path of one of this program's own files, named as in the repository. In the npm package all that is TypeScript here is
- * compiled. Other modules do not look at their own URL: in a bundle it is another, and only this one lies as deep as a bundle.
+ * Returns the path of a program file, given its path in the repository. In the npm package, `.ts` becomes `.js`. Other
+ * modules must not use their own URL: bundling changes it, and only this module is as deeply nested as a bundle.
  */
 export function programFile(name: string, module: string = import.meta.url): string {
   const path = fileURLToPath(new URL(`../../${name}`, module));

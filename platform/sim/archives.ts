@@ -4,7 +4,7 @@ import { concatBytes } from "../../base/bytes.ts";
 import type { Archives, FileTree } from "../archives.ts";
 import { createSimTree } from "./file_tree.ts";
 
-/** All at once, since nothing may go on outside of virtual time. */
+/** Buffers the input and transforms it synchronously, because zlib's streams would run outside virtual time. */
 async function* transformed(
   bytes: AsyncIterable<Uint8Array>,
   change: (all: Uint8Array) => Uint8Array,
@@ -12,7 +12,7 @@ async function* transformed(
   yield change(concatBytes(await Array.fromAsync(bytes)));
 }
 
-/** @param trees what is opened, by directory, and stays there */
+/** @param trees the file trees by directory. Missing ones are added when first opened. */
 export function createSimArchives(trees: Map<string, FileTree> = new Map()): Archives {
   return {
     sha256() {

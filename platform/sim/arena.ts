@@ -3,8 +3,8 @@ const slabBytes = 64 * 1024;
 const pieceBytesMax = slabBytes / 4;
 
 /**
- * Copies, cut from larger buffers. What crosses a simulated wire or goes to a simulated disk must not change with what its
- * owner does next; it is short and soon forgotten, and an ArrayBuffer for each would cost more than the copying.
+ * Copies bytes into shared slabs. Simulated network and disk writes must be copied in case the caller reuses its
+ * buffer, and for such small, short-lived data an ArrayBuffer each would cost more than the copy.
  */
 export class Arena {
   #slab = new Uint8Array(0);

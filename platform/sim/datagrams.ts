@@ -10,7 +10,7 @@ interface Bound {
   readonly receive: (datagram: Uint8Array, from: DatagramAddress) => void;
 }
 
-/** Every UDP socket of the world by `host:port`. As with listeners, an address is one place in the whole world. */
+/** All simulated UDP sockets by `host:port`. As with listeners, addresses are global rather than per machine. */
 export interface SimDatagramSockets {
   readonly bound: Map<string, Bound>;
   nextPort: number;
@@ -27,8 +27,8 @@ function keyOf({ host, port }: DatagramAddress): string {
 }
 
 /**
- * A datagram is on its way for the link's delay, jitter included, so that two of them may change places; it is lost by
- * the link's loss rate, and when at its arrival a partition, a dead machine or an unbound port is in the way.
+ * Simulates UDP. Datagrams take the link's delay plus jitter, so they can be reordered. They are dropped at the link's
+ * loss rate, or if the destination is partitioned, down or unbound on arrival.
  */
 export function createSimDatagrams(life: Life, world: SimDatagramWorld): Datagrams {
   const { sockets, links, scheduler } = world;

@@ -15,11 +15,11 @@ import {
 import { DirectoryNode, FileNode, type FileOperation, LinkNode, type Node } from "./disk_state.ts";
 import type { Life } from "./life.ts";
 
-/** Read by every call; change it at any time. Rates are shares of calls, times are virtual milliseconds. */
+/** Disk fault settings, which may be changed at any time. Rates are fractions of calls; times are virtual. */
 export interface DiskFaults {
   readErrorRate: number;
   writeErrorRate: number;
-  /** A failed sync also leaves earlier writes undurable for ever. */
+  /** After a failed sync, the writes before it never become durable. */
   syncErrorRate: number;
   /** Share of syncs that take up to `syncSpikeMs`. */
   syncSpikeRate: number;
@@ -31,7 +31,7 @@ export interface DiskFaults {
 const readLatencyMs = 0.05;
 const writeLatencyMs = 0.1;
 const syncLatencyMs = 0.5;
-/** Links on one way, as Linux counts them. */
+/** The most symbolic links followed in one path, as on Linux. */
 const maxLinks = 40;
 /** A disk without a limit reports this size. */
 const unlimitedBytes = 2 ** 40;
@@ -60,17 +60,17 @@ export class SimDisk {
     this.#random = random;
   }
 
-  /** Loses or tears what was not synced; with `keep`, only what the process had not handed over yet. */
+  /** Loses or tears unsynced data. With `keep`, every write that reached the disk survives. */
   crash(keep = false): void {
     this.#root.crash(this.#random, keep ? "kept" : null);
   }
 
-  /** Damages what is stored: bit `bit` of the byte at `offset`. */
+  /** Corrupts a file by flipping bit `bit` of the byte at `offset`. */
   flipBit(path: string, offset: number, bit = 0): void {
     this.#file(path).flipBit(offset, bit);
   }
 
-  /** The files of a directory as a reader would see them now: a backup. */
+  /** Returns a copy of a directory's files, including unsynced data, as a backup would. */
   copyFiles(directory: string): Map<string, Uint8Array> {
     const node = this.#find(directory);
     const entries = node?.kind === "directory" ? [...node.entries] : [];
@@ -81,7 +81,7 @@ export class SimDisk {
     );
   }
 
-  /** Durably makes `files` all that an existing directory holds: a backup is restored, or the data are lost. */
+  /** Durably replaces an existing directory's content with `files`, to simulate a restore or data loss. */
   replaceFiles(directory: string, files: ReadonlyMap<string, Uint8Array>): void {
     const node = this.#directory(directory);
     for (const name of [...node.entries.keys()]) node.unlink(name);
@@ -100,11 +100,11 @@ export class SimDisk {
     return node?.kind === "file" ? node.current.slice(0, node.current.length) : null;
   }
 
-  /** The disk as a process sees it. */
+  /** Returns the {@linkcode Disk} interface for one process. */
   mount(life: Life): Disk {
     const disk: Disk = {
-      open: (path, options) => this.#soon(life, "open", () => this.#open(life, path, options)),
-      readFile: (path) => this.#soon(life, "read file", () => this.#readFile(path)),
+      open: (path, options) => this.#afterLatency(life, "open", () => this.#open(life, path, options)),
+      readFile: (path) => this.#afterLatency(life, "read file", () => this.#readFile(path)),
       async writeFileAtomic(path, bytes) {
         const temporary = `${path}.tmp`;
         await withFile(disk, temporary, { create: true, truncate: true }, async (file) => {
@@ -114,30 +114,36 @@ export class SimDisk {
         await disk.rename(temporary, path);
         await disk.syncDirectory(pathParts(path).slice(0, -1).join("/"));
       },
-      rename: (from, to) => this.#soon(life, "rename", () => this.#rename(from, to)),
-      remove: (path, options) => this.#soon(life, "remove", () => this.#remove(path, options?.recursive ?? false)),
-      mkdir: (path) => this.#soon(life, "mkdir", () => this.#mkdir(path)),
-      list: (path) => this.#soon(life, "list", () => [...this.#directory(path).entries.keys()].sort()),
+      rename: (from, to) => this.#afterLatency(life, "rename", () => this.#rename(from, to)),
+      remove: (path, options) =>
+        this.#afterLatency(life, "remove", () => this.#remove(path, options?.recursive ?? false)),
+      mkdir: (path) => this.#afterLatency(life, "mkdir", () => this.#mkdir(path)),
+      list: (path) => this.#afterLatency(life, "list", () => [...this.#directory(path).entries.keys()].sort()),
       directories: (path) =>
-        this.#soon(life, "list", () => {
+        this.#afterLatency(life, "list", () => {
           const entries = [...this.#directory(path).entries];
           return entries.filter(([, { kind }]) => kind === "directory").map(([name]) => name).sort();
         }),
-      stat: (path) => this.#soon(life, "stat", () => this.#stat(path)),
-      inspect: (path) => this.#soon(life, "inspect", () => this.#inspect(path)),
+      stat: (path) => this.#afterLatency(life, "stat", () => this.#stat(path)),
+      inspect: (path) => this.#afterLatency(life, "inspect", () => this.#inspect(path)),
       setMode: (path, mode) =>
-        this.#soon(life, "set mode", () => void (this.#existing(this.#find(path), path).attributes.mode = mode)),
+        this.#afterLatency(
+          life,
+          "set mode",
+          () => void (this.#existing(this.#find(path), path).attributes.mode = mode),
+        ),
       setOwner: (path, owner) =>
-        this.#soon(life, "set owner", () => {
+        this.#afterLatency(life, "set owner", () => {
           const place = this.#place(path);
           Object.assign(this.#existing(place.in.entries.get(place.name), path).attributes, owner);
         }),
-      pinned: (path, use) => this.#soon(life, "pin", () => this.#requireNoLinks(path)).then(() => use(path)),
-      link: (target, path) => this.#soon(life, "link", () => this.#link(target, path)),
-      readLink: (path) => this.#soon(life, "read link", () => this.#readLink(path)),
-      space: (path) => this.#soon(life, "space", () => this.#space(path)),
-      syncDirectory: (path) => this.#soon(life, "sync directory", () => this.#directory(path).sync(), syncLatencyMs),
-      tryLock: (path, { shared }) => this.#soon(life, "lock", () => this.#tryLock(life, path, shared)),
+      pinned: (path, use) => this.#afterLatency(life, "pin", () => this.#requireNoLinks(path)).then(() => use(path)),
+      link: (target, path) => this.#afterLatency(life, "link", () => this.#link(target, path)),
+      readLink: (path) => this.#afterLatency(life, "read link", () => this.#readLink(path)),
+      space: (path) => this.#afterLatency(life, "space", () => this.#space(path)),
+      syncDirectory: (path) =>
+        this.#afterLatency(life, "sync directory", () => this.#directory(path).sync(), syncLatencyMs),
+      tryLock: (path, { shared }) => this.#afterLatency(life, "lock", () => this.#tryLock(life, path, shared)),
       openScratch: () => this.#openScratch(),
     };
     return disk;
@@ -158,10 +164,10 @@ export class SimDisk {
       forget();
     };
     const forget = life.onEnd(release);
-    return { isCurrent: () => this.#soon(life, "stat", () => this.#find(path) === node), release };
+    return { isCurrent: () => this.#afterLatency(life, "stat", () => this.#find(path) === node), release };
   }
 
-  /** Outside of what can be listed: nothing of it survives the process. */
+  /** Opens a scratch file. It is outside the directory tree and does not survive the process. */
   #openScratch(): Scratch {
     const parts: { readonly at: number; readonly bytes: Uint8Array }[] = [];
     let size = 0;
@@ -187,7 +193,7 @@ export class SimDisk {
     };
   }
 
-  #soon<T>(life: Life, label: string, work: () => T, latencyMs = readLatencyMs): Promise<T> {
+  #afterLatency<T>(life: Life, label: string, work: () => T, latencyMs = readLatencyMs): Promise<T> {
     return new Promise((resolve, reject) => {
       life.schedule(latencyMs * (0.5 + this.#random.next()), label, () => {
         try {
@@ -199,28 +205,28 @@ export class SimDisk {
     });
   }
 
-  /** Follows links, the last name's too. */
+  /** Resolves `path`, following symbolic links even in the last component. */
   #find(path: string): Node | null {
     const parts = pathParts(path);
-    const way: Node[] = [this.#root];
+    const ancestors: Node[] = [this.#root];
     let links = 0;
     for (let part = parts.shift(); part !== undefined; part = parts.shift()) {
       if (part === "..") {
-        if (way.length > 1) way.pop();
+        if (ancestors.length > 1) ancestors.pop();
         continue;
       }
-      const node = way.at(-1);
+      const node = ancestors.at(-1);
       const next = node?.kind === "directory" ? node.entries.get(part) : undefined;
       if (next === undefined) return null;
       if (next.kind !== "link") {
-        way.push(next);
+        ancestors.push(next);
         continue;
       }
       if (++links > maxLinks) throw failure("io", `Too many links: ${path}`);
-      if (next.target.startsWith("/")) way.length = 1;
+      if (next.target.startsWith("/")) ancestors.length = 1;
       parts.unshift(...pathParts(next.target));
     }
-    return way.at(-1) ?? null;
+    return ancestors.at(-1) ?? null;
   }
 
   #space(path: string): DiskSpace {
@@ -431,11 +437,12 @@ class SimFile implements DiskFile {
       throw failure("io", `Cannot write ${this.path}: injected`);
     }
     const growth = Math.max(0, operation.offset + operation.bytes.length - this.#node.current.length);
-    // Counting every file on every write would be slow; without a limit nobody needs to know.
+    // Summing all file sizes is slow, so skip it when the capacity is unlimited.
     const freeBytes = this.#faults.capacityBytes === Infinity
       ? Infinity
       : this.#faults.capacityBytes - this.#usedBytes();
-    if (growth === 0 || growth <= freeBytes) return this.#node.apply(operation); // a full disk takes what was laid out before
+    // A full disk still accepts writes to preallocated space.
+    if (growth === 0 || growth <= freeBytes) return this.#node.apply(operation);
     const fitting = Math.max(0, operation.bytes.length - (growth - Math.max(0, freeBytes)));
     this.#node.apply({ ...operation, bytes: operation.bytes.subarray(0, fitting) });
     throw failure("noSpace", `Cannot write ${this.path}: no space left on device`);

@@ -1,9 +1,9 @@
 import type { Prng } from "../../base/prng.ts";
 
-/** The unit in which a torn write is kept or lost: what disks promise to write whole. */
+/** The unit of atomic writes. A torn write keeps or loses whole sectors. */
 const sectorBytes = 512;
 
-/** Bytes that grow at the end, in amortised constant time. */
+/** A growable byte array with amortized constant-time appends. */
 class GrowingBytes {
   #bytes: Uint8Array = new Uint8Array(0);
   #length = 0;
@@ -25,7 +25,7 @@ class GrowingBytes {
 
   truncate(length: number): void {
     if (length > this.#length) return this.write(this.#length, new Uint8Array(length - this.#length));
-    this.#bytes.fill(0, length, this.#length); // growing again must show zeros, not the old content
+    this.#bytes.fill(0, length, this.#length); // Growing the file again must expose zeros, not the old content.
     this.#length = length;
   }
 
@@ -106,7 +106,7 @@ export class FileNode {
   /** The content that survives any crash. */
   #durable = new GrowingBytes();
   #unsynced: FileOperation[] = [];
-  /** Operations handed to the disk and not done, in order; the first may be half way. */
+  /** The pending operations, in order. A crash may partially apply the first. */
   readonly inFlight: FileOperation[] = [];
   busyUntilMs = 0;
 
@@ -120,12 +120,12 @@ export class FileNode {
     this.#unsynced = [];
   }
 
-  /** After a failed fsync Linux marks the pages clean: readers go on seeing them, no later sync writes them. */
+  /** Simulates a failed fsync: Linux marks the pages clean, so readers still see them but no later sync writes them. */
   syncFailed(): void {
     this.#unsynced = [];
   }
 
-  /** Simulates a crash. The content that survives it is durable from then on. @param decided null: drawn */
+  /** Simulates a crash, after which the surviving content is durable. If `decided` is null, the fate is random. */
   crash(random: Prng, decided: Fate | null): void {
     const started = this.inFlight[0];
     if (started !== undefined) this.#unsynced.push(started);
@@ -153,7 +153,7 @@ export class FileNode {
 
 export type Node = FileNode | DirectoryNode | LinkNode;
 
-/** A change of names that has happened for readers and may not survive a crash. */
+/** A change to directory entries that is visible to readers but not yet durable. */
 interface NameChange {
   applied: boolean;
   /** Every directory whose entries it changes; syncing one of them makes the whole change durable. */
@@ -182,7 +182,7 @@ export class DirectoryNode {
     DirectoryNode.record([this], (entriesOf) => void entriesOf(this).delete(name));
   }
 
-  /** Atomic, also between two directories. */
+  /** Renames atomically, even across directories. */
   static rename(from: { in: DirectoryNode; name: string }, to: { in: DirectoryNode; name: string }, node: Node): void {
     DirectoryNode.record([from.in, to.in], (entriesOf) => {
       if (entriesOf(from.in).get(from.name) === node) entriesOf(from.in).delete(from.name);
@@ -190,7 +190,7 @@ export class DirectoryNode {
     });
   }
 
-  /** Makes every change so far durable, and with it what the other directory of a rename was waiting for. */
+  /** Makes all changes so far durable. For a rename across directories, the other directory is synced too. */
   sync(): void {
     const changes = this.#unsynced;
     this.#unsynced = [];
@@ -202,7 +202,7 @@ export class DirectoryNode {
     }
   }
 
-  /** Decides which changes survive, here and below, then tears the files. `seen` guards against two names for one node. */
+  /** Simulates a crash of this directory and everything below it. `seen` prevents visiting a node twice. */
   crash(random: Prng, decided: Fate | null, seen: Set<Node> = new Set()): void {
     seen.add(this);
     const before = [...this.entries.values(), ...this.#durable.values()];

@@ -17,7 +17,7 @@ function failure(kind: DiskErrorKind, doing: string, path: string): DiskError {
   return new DiskError(kind, `Cannot ${doing} ${path}`);
 }
 
-/** A tree in memory that says of every file what was said to it: owners and devices without a machine's root. */
+/** Creates an in-memory {@linkcode FileTree}, which can record owners and device nodes without root. */
 export function createSimTree(options: { readonly privileged: boolean }, top?: File): FileTree {
   let inodes = 0;
   const make = (kind: TreeKind, target = "", major = 0, minor = 0): File => ({
@@ -38,7 +38,7 @@ export function createSimTree(options: { readonly privileged: boolean }, top?: F
   });
   const root = top ?? make("directory");
 
-  /** Parts on the way may be nothing but directories: a real disk would follow links, and whoever calls must not rely on it. */
+  /** Looks up `path`. Throws if a parent is a symlink, which a real disk would follow and callers must avoid. */
   function find(path: string): File | null {
     let file: File | undefined = root;
     for (const part of path === "" ? [] : path.split("/")) {

@@ -58,7 +58,7 @@ export function createSimFrames(life: Life, network: SimNetwork): Frames {
       const { tls, signal } = options;
       signal?.throwIfAborted();
       const endpoint = network.open(life, address, { kind: "frames", tls: tls ?? null });
-      // A server may speak first. Its frames wait until the caller has set its handlers.
+      // The server may send first, so hold its frames until the caller has set its handlers.
       endpoint.pause();
       return await whenOpen(endpoint, address, signal, () => {
         life.schedule(0, "opened", () => endpoint.resume());

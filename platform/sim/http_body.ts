@@ -4,7 +4,7 @@ import type { Endpoint, SimNetwork } from "./network.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
-/** One side of an exchange: typed sending, and the bodies in either direction. */
+/** One side of a simulated HTTP exchange. It sends messages and streams the bodies in both directions. */
 export class Exchange {
   readonly endpoint: Endpoint;
   readonly #network: SimNetwork;
@@ -23,7 +23,7 @@ export class Exchange {
     this.endpoint.send(message, messageBytes(message));
   }
 
-  /** Takes chunk and end; false for any other message. */
+  /** Handles `chunk` and `end` messages. Returns false for any other kind. */
   receiveBody(message: HttpMessage): boolean {
     if (message.kind === "chunk") {
       this.#incoming?.enqueue(message.bytes);
@@ -36,7 +36,7 @@ export class Exchange {
     return true;
   }
 
-  /** The stream that {@linkcode receiveBody} fills; while nobody reads it, the sender waits. */
+  /** Returns the incoming body, which {@linkcode receiveBody} fills. It applies backpressure to the sender. */
   incoming(onCancel: () => void): ReadableStream<Bytes> {
     return new ReadableStream<Bytes>({
       start: (controller) => void (this.#incoming = controller),
@@ -48,7 +48,7 @@ export class Exchange {
     }, { highWaterMark: windowBytes, size: (chunk) => chunk.length });
   }
 
-  /** Sends `body` to its end. Resolves when it is under way; rejects when the body itself failed. */
+  /** Sends all of `body`. Resolves once the last chunk is queued, and rejects if reading the body fails. */
   async pump(body: ReadableStream<Uint8Array>): Promise<void> {
     const reader = body.getReader();
     if (this.endpoint.closed) return void await reader.cancel(new NetworkError("The other end has gone"));
@@ -68,11 +68,11 @@ export class Exchange {
     this.send({ kind: "end" });
   }
 
-  /** The connection has ended: the reader of the incoming body sees an error, the source of the outgoing one cancel(). */
+  /** Called when the connection is lost. Fails the incoming body and cancels the outgoing one. */
   broken(error: unknown): void {
     this.#incoming?.error(error);
     this.#incoming = null;
-    this.#outgoing?.cancel(error).catch(() => {}); // a source that fails to cancel has nobody left to tell
+    this.#outgoing?.cancel(error).catch(() => {}); // A failure to cancel cannot be reported anywhere.
     this.#outgoing = null;
     this.#wake?.();
   }

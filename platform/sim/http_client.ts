@@ -24,7 +24,7 @@ function requestHead(request: Request, upgrade: boolean): HttpMessage {
   return { kind: "request", method, url, headers: [...headers], hasBody: request.body !== null, upgrade };
 }
 
-/** One request: resolves with the response's head; the body follows as a stream. */
+/** Sends one request. Resolves when the response headers arrive, and streams the body. */
 function exchangeOnce(exchange: Exchange, request: Request, signal: AbortSignal | null): Promise<Response> {
   const { endpoint } = exchange;
   return new Promise((resolve, reject) => {
@@ -73,7 +73,7 @@ function openWebSocket(exchange: Exchange, request: Request): Promise<WebSocketC
       if (message.kind === "upgraded") {
         const channel = new SimWebSocket(endpoint, message.protocol);
         channel.open();
-        // The server may speak at once: its messages wait until the channel has been handed over.
+        // The server may send immediately, so hold its messages until the caller has the channel.
         endpoint.pause();
         endpoint.life.schedule(0, "opened", () => endpoint.resume());
         resolve(channel);
@@ -102,7 +102,7 @@ export function createSimHttpClient(
     async fetch(url, init) {
       const signal = init?.signal ?? null;
       if (signal?.aborted) throw signal.reason;
-      // The signal is ours to obey: a Request would follow it by means of its own.
+      // Handle the signal here instead of passing it to Request, which would attach its own listener.
       const { signal: _signal, ...rest } = init ?? {};
       const request = new Request(url, rest);
       return await exchangeOnce(open(url), request, signal);

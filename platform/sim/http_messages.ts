@@ -21,7 +21,7 @@ export type HttpMessage =
   | { readonly kind: "message"; readonly data: Uint8Array | string }
   | { readonly kind: "goodbye"; readonly code: number; readonly reason: string };
 
-/** A sender of a body waits while so much of it is under way; a receiver's stream holds at most so much. */
+/** The flow control window of a body: the most bytes in flight, and the most that a receiver buffers. */
 export const windowBytes = 64 * 1024;
 
 export function messageBytes(message: HttpMessage): number {

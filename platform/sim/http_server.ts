@@ -21,19 +21,19 @@ function requestOf(head: RequestHead, body: ReadableStream<Uint8Array<ArrayBuffe
   return new Request(head.url, init);
 }
 
-/** One request on one connection. */
-class Served {
+/** Serves the single request of one simulated connection. */
+class ServedRequest {
   readonly #exchange: Exchange;
   readonly #options: HttpServeOptions;
   readonly #log: Log;
-  /** The answer to an upgrade says so by being this very object. */
+  /** Set by `upgradeWebSocket`. The handler accepts the upgrade by returning this exact response object. */
   #upgrade: { response: Response; channel: SimWebSocket } | null = null;
 
   constructor(endpoint: Endpoint, network: SimNetwork, options: HttpServeOptions, log: Log) {
     this.#exchange = new Exchange(endpoint, network);
     this.#options = options;
     this.#log = log;
-    endpoint.onMessage = (payload) => this.#receive(payload as HttpMessage); // only Exchange sends here
+    endpoint.onMessage = (payload) => this.#receive(payload as HttpMessage); // Only Exchange sends on this connection.
     endpoint.onClose = (error) => this.#exchange.broken(error ?? new NetworkError("The client has gone"));
   }
 
@@ -51,7 +51,7 @@ class Served {
       remoteAddress: remoteIp,
       upgradeWebSocket: (_request, protocol) => {
         if (!message.upgrade) throw new TypeError("Not a WebSocket request");
-        // Any response object will do: the web's constructor refuses status 101.
+        // A placeholder, because the Response constructor rejects status 101.
         this.#upgrade = { response: new Response(null), channel: new SimWebSocket(this.#exchange.endpoint, protocol) };
         return this.#upgrade;
       },
@@ -90,7 +90,7 @@ export function serveSimHttp(life: Life, network: SimNetwork, options: HttpServe
     kind: "http",
     tls: tls === undefined ? null : { ...tls, clientCertificates: tls.clientCertificates ? "ask" : "none" },
     accept(endpoint) {
-      const one = new Served(endpoint, network, options, log);
+      const one = new ServedRequest(endpoint, network, options, log);
       for (const other of served) if (other.endpoint.closed) served.delete(other);
       served.add({ endpoint, end: () => one.end() });
     },

@@ -1,8 +1,8 @@
 import type { PeerIdentity, TlsIdentity } from "../mod.ts";
 
 /**
- * Certificates of the simulated world: texts in the place of PEM that say who signed what. Real ones would need
- * cryptography that runs off the main thread and finishes in an order no seed decides.
+ * A simulated CA, whose certificates are plain strings that name the issuer and subject. Real cryptography runs off the
+ * main thread and would complete in a nondeterministic order.
  */
 export interface SimAuthority {
   readonly ca: string;
@@ -25,7 +25,7 @@ interface SimCertificate {
   readonly peer: PeerIdentity;
 }
 
-/** Null for anything that {@linkcode createSimAuthority} did not make. */
+/** Parses a certificate from {@linkcode createSimAuthority}. Returns null for anything else. */
 export function readSimCertificate(cert: string): SimCertificate | null {
   if (!cert.startsWith(`{"simulatedCertificate":true`)) return null;
   const read: unknown = JSON.parse(cert);

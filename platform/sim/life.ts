@@ -1,7 +1,7 @@
 import type { Prng } from "../../base/prng.ts";
 import type { Scheduler, TaskHandle } from "./scheduler.ts";
 
-/** A clock that may run fast or slow: local time is continuous, whatever its rate does. */
+/** A clock that can run fast or slow. Changing its rate does not make it jump. */
 export class LocalTime {
   #baseVirtual = 0;
   #baseLocal = 0;
@@ -22,7 +22,7 @@ export class LocalTime {
   }
 }
 
-/** The state that a simulated machine keeps while its processes come and go. */
+/** The state of a simulated machine, which persists across process restarts. */
 export interface Machine {
   readonly name: string;
   readonly index: number;
@@ -30,18 +30,18 @@ export interface Machine {
   readonly time: LocalTime;
   /** Added to the wall clock, milliseconds. */
   wallOffsetMs: number;
-  /** Tasks of this machine that fall due before this virtual time wait for it. */
+  /** The machine's tasks are postponed until this virtual time. */
   stalledUntilMs: number;
-  /** False after a silent crash: packets to it vanish instead of being refused. */
+  /** False after a silent crash, when packets to the machine are dropped instead of refused. */
   answering: boolean;
   life: Life | null;
 }
 
-/** One run of a process, from start to crash. What it scheduled dies with it; its promises then never settle. */
+/** One run of a process, from start to crash. A crash cancels its tasks, so its pending promises never settle. */
 export class Life {
   readonly machine: Machine;
   readonly random: Prng;
-  /** Timers that it has set, and that have neither fired nor been cancelled. */
+  /** The number of timers that have neither fired nor been cancelled. */
   pendingTimers = 0;
   readonly #scheduler: Scheduler;
   readonly #onEnd = new Set<(silent: boolean) => void>();
@@ -61,7 +61,7 @@ export class Life {
     return this.#scheduler.nowMs;
   }
 
-  /** Runs `run` unless the process is dead by then; later if the machine stands still. */
+  /** Schedules `run`. It is skipped if the process has crashed, and postponed while the machine is stalled. */
   schedule(delayMs: number, label: string, run: () => void): TaskHandle {
     if (!this.#alive) return { cancel: () => {} };
     const fire = (): void => {
@@ -74,7 +74,7 @@ export class Life {
     return { cancel: () => handle.cancel() };
   }
 
-  /** @returns a function that takes the callback back */
+  /** Registers a callback for when the process ends. Returns a function that unregisters it. */
   onEnd(callback: (silent: boolean) => void): () => void {
     this.#onEnd.add(callback);
     return () => void this.#onEnd.delete(callback);

@@ -1,13 +1,13 @@
 import type { Prng } from "../../base/prng.ts";
 
 export interface LinkOptions {
-  /** One way, milliseconds. */
+  /** The one-way delay. */
   readonly delayMs: number;
-  /** Up to this much more, evenly spread. */
+  /** The maximum extra delay, uniformly distributed. */
   readonly jitterMs: number;
-  /** Share of segments lost on the way: the reliable stream above resends them after {@linkcode resendMs}. */
+  /** The fraction of segments that are lost. Streams retransmit them after {@linkcode resendMs}. */
   readonly lossRate: number;
-  /** Share of segments that break their connection instead of arriving. */
+  /** The fraction of segments that reset their connection instead of arriving. */
   readonly resetRate: number;
   /** The bandwidth of one connection in one direction; absent means no limit. */
   readonly bytesPerMs?: number;
@@ -15,11 +15,11 @@ export interface LinkOptions {
 
 /** Linux's minimal retransmission timeout. */
 const resendMs = 200;
-/** Linux's timeout for a SYN, and the longest that it waits between two retransmissions. */
+/** Linux's initial SYN timeout, and its maximum retransmission timeout. */
 export const synResendMs = 1_000;
 const resendMsMax = 120_000;
 
-/** The wait for the next retransmission of what has been lost for `lostMs`. Each wait is twice the one before. */
+/** Returns the delay until the next retransmission of data lost `lostMs` ago, with exponential back-off. */
 export function nextResendMs(lostMs: number, initialMs = resendMs): number {
   let atMs = initialMs;
   for (let waitMs = initialMs; atMs <= lostMs; atMs += waitMs) waitMs = Math.min(2 * waitMs, resendMsMax);
@@ -53,7 +53,7 @@ export class Links {
     this.#options.set(key(from, to), { ...this.#of(from, to), ...options });
   }
 
-  /** Back to the default for every link. */
+  /** Resets every link to the default options. */
   clearOptions(): void {
     this.#options.clear();
     this.#default = defaultLink;
@@ -80,7 +80,7 @@ export class Links {
     return this.#cloggedUntil.size === 0 ? 0 : this.#cloggedUntil.get(key(from, to)) ?? 0;
   }
 
-  /** How long the next segment takes, loss included. */
+  /** Returns a random delay for the next segment, including any retransmissions. */
   delay(from: string, to: string): number {
     const link = this.#of(from, to);
     let lostMs = 0;
@@ -90,12 +90,12 @@ export class Links {
     return link.delayMs + link.jitterMs * this.#random.next() + lostMs;
   }
 
-  /** How long it takes to put so many bytes on the link. */
+  /** Returns the time to transmit `bytes` at the link's bandwidth. */
   transmitMs(from: string, to: string, bytes: number): number {
     return bytes / (this.#of(from, to).bytesPerMs ?? Infinity);
   }
 
-  /** How long the next datagram takes; null when it gets lost. */
+  /** Returns a random delay for the next datagram, or null if it is lost. */
   datagramDelay(from: string, to: string): number | null {
     const link = this.#of(from, to);
     if (link.lossRate > 0 && this.#random.next() < link.lossRate) return null;

@@ -20,21 +20,21 @@ export interface Registration {
 
 export interface OpenOptions {
   readonly kind: Registration["kind"];
-  /** Null: no TLS. */
+  /** Null for a plaintext connection. */
   readonly tls: Partial<TlsIdentity> | null;
 }
 
-/** Closing in order follows what was sent before; this is its segment. */
+/** The segment that marks a graceful close. It is queued behind earlier data. */
 const fin = Symbol("fin");
 
-/** One end of a connection. Set the callbacks in the turn in which it was handed over. */
+/** One end of a connection. Set the callbacks in the same tick in which you receive it. */
 export class Endpoint {
   readonly life: Life;
   readonly peer: PeerIdentity | null;
   readonly remoteIp: string;
   onOpen: () => void = () => {};
   onMessage: (payload: unknown) => void = () => {};
-  /** Once; not after this end closed or reset the connection itself. */
+  /** Called at most once, and not if this end closed or reset the connection. */
   onClose: (error?: NetworkError) => void = () => {};
   onDrained: () => void = () => {};
   readonly #early: { payload: unknown; bytes: number }[] = [];
@@ -63,7 +63,7 @@ export class Endpoint {
     return this.#out?.undeliveredBytes ?? this.#early.reduce((sum, segment) => sum + segment.bytes, 0);
   }
 
-  /** @param resetDelay how long a reset takes to the other end; null when it gets lost */
+  /** Connects this endpoint to its peer. `resetDelay` returns a reset's travel time, or null if it is lost. */
   join(other: Endpoint, out: Pipe, incoming: Pipe, resetDelay: () => number | null): void {
     this.#other = other;
     this.#out = out;
@@ -94,7 +94,7 @@ export class Endpoint {
     this.#in?.resume();
   }
 
-  /** Ends the connection after what was sent. */
+  /** Closes gracefully, after the data already sent. */
   close(): void {
     if (this.#closed) return;
     this.send(fin, 0);
@@ -103,7 +103,7 @@ export class Endpoint {
     this.#in?.close();
   }
 
-  /** Ends the connection now; what is under way is lost, and the other end sees an error. */
+  /** Aborts the connection. Data in flight is lost, and the peer sees an error. */
   reset(): void {
     if (this.#closed) return;
     this.#release();
@@ -112,7 +112,7 @@ export class Endpoint {
     this.#resetOther("connection reset by peer");
   }
 
-  /** The connection could not be made. */
+  /** Reports that the dial failed. */
   fail(error: NetworkError): void {
     if (this.#closed) return;
     this.#release();
@@ -136,7 +136,7 @@ export class Endpoint {
   #broken(reason: string): void {
     this.#in?.close();
     this.#resetOther(reason);
-    // Closed already: the segment that met the reset was the goodbye.
+    // This end is already closed if the segment that hit the reset was its FIN.
     if (this.#closed) return;
     this.#release();
     this.life.schedule(0, "broken", () => this.onClose(new NetworkError(`Connection lost: ${reason}`)));
@@ -171,14 +171,14 @@ export interface NetworkOptions {
   readonly stallTimeoutMs: number;
 }
 
-/** Every listener of the world by address, and the making of connections. */
+/** Tracks all simulated listeners by address, and establishes connections to them. */
 export class SimNetwork {
-  /** For what is on its way. */
+  /** Holds copies of the data in flight. */
   readonly arena = new Arena();
   readonly #options: NetworkOptions;
   readonly #pipes: PipeWorld;
   readonly #listeners = new Map<Address, Registration>();
-  /** The machine that last listened at each address, to tell one that refuses from one that is gone. */
+  /** The machine that last listened at each address, which decides whether a dial is refused or times out. */
   readonly #owners = new Map<Address, Machine>();
   #nextPort = 30_000;
 
@@ -188,7 +188,7 @@ export class SimNetwork {
     this.#pipes = { scheduler, links, stallTimeoutMs };
   }
 
-  /** Registers and returns the address with its port filled in. */
+  /** Registers a listener and returns its address, with port 0 replaced by the assigned port. */
   listen(address: Address, registration: Registration): { address: Address; close: () => void } {
     const at = address.replace(/^(tcp:.*):0$/, (_, host: string) => `${host}:${this.#nextPort++}`);
     const known = this.#listeners.get(at);
@@ -204,12 +204,12 @@ export class SimNetwork {
     return { address: at, close };
   }
 
-  /** Makes `bytes` part of the trace: two runs that send different content are told apart. */
+  /** Adds `bytes` to the trace hash, so that runs that send different data have different hashes. */
   traceBytes(bytes: Uint8Array): void {
     this.#options.scheduler.trace.addNumber(crc32c(bytes));
   }
 
-  /** Dials. What is sent before the answer travels right behind the greeting; failure comes as `onClose`. */
+  /** Dials `address`. Data sent early is delivered right after the handshake. Failure is reported to `onClose`. */
   open(life: Life, address: Address, options: OpenOptions): Endpoint {
     const { scheduler, links, dialTimeoutMs } = this.#options;
     const owner = this.#owners.get(address) ?? null;
@@ -272,7 +272,7 @@ export class SimNetwork {
   }
 }
 
-/** TLS between simulated certificates: both sides trust by the name of the authority. */
+/** Simulates a TLS handshake, in which both sides verify certificates by comparing CA names. */
 function handshake(
   server: ServerTls | null,
   client: Partial<TlsIdentity> | null,

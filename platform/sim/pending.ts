@@ -1,10 +1,10 @@
-/** Counts what simulated components wait with, so that a run can fail when that grows while a fault lasts. */
+/** Detects leaks of timers, listeners and promises in simulated components during a lasting fault. */
 import { getEventListeners } from "node:events";
 import type { World } from "./world.ts";
 
 type Counted = Pick<World, "pendingTimers">;
 
-/** How each thing is counted, and the growth over one interval that is taken for chance: requests come and go. */
+/** The resources to count. `tolerated` is the growth per interval that is treated as noise. */
 const counters = [
   { name: "timers", tolerated: 10, count: (world: Counted) => world.pendingTimers },
   {
@@ -13,12 +13,12 @@ const counters = [
     count: async () =>
       (await liveInstances<AbortSignal>("AbortSignal")).flatMap((signal) => getEventListeners(signal, "abort")).length,
   },
-  // Each call that waits, each entry of a queue and each race that is not over keeps a promise.
+  // Every pending call, queue entry and unfinished race holds a promise.
   { name: "waiters", tolerated: 40, count: async () => (await liveInstances("Promise")).length },
 ];
 const intervalsMax = 4;
 
-/** Every object of a global class that survives a garbage collection, in this whole isolate. */
+/** Returns all instances of a global class in this isolate that survive a garbage collection. */
 async function liveInstances<T>(className: string): Promise<T[]> {
   const session = new (await import("node:inspector/promises")).Session();
   session.connect();
@@ -35,10 +35,10 @@ async function liveInstances<T>(className: string): Promise<T[]> {
 }
 
 /**
- * Lets a fault last for up to four intervals after a first one, in which queues and back-offs reach their limits. No other
- * world may run in this isolate meanwhile.
+ * Checks that a lasting fault leaks nothing. It runs one warm-up interval, in which queues and back-offs reach their
+ * limits, and up to four measured ones. No other world may run in this isolate meanwhile.
  * @param advance runs the world for one interval
- * @throws Error if pending timers, abort listeners or waiting promises grew in each of them
+ * @throws Error if pending timers, abort listeners or promises grew in every measured interval
  */
 export async function assertNothingGrows(world: Counted, advance: () => Promise<void>): Promise<void> {
   let growing = counters.map((counter) => ({ ...counter, counts: [] as number[] }));

@@ -6,7 +6,7 @@ import type { Scheduler } from "./scheduler.ts";
 interface Segment {
   readonly payload: unknown;
   readonly bytes: number;
-  /** Arrives then at the earliest, virtual milliseconds. */
+  /** The earliest arrival time, in virtual milliseconds. */
   readonly at: number;
 }
 
@@ -14,13 +14,13 @@ interface Segment {
 export interface PipeWorld {
   readonly scheduler: Scheduler;
   readonly links: Links;
-  /** A connection that could not deliver anything for so long is given up. */
+  /** A connection times out after delivering nothing for this long. */
   readonly stallTimeoutMs: number;
 }
 
 /**
- * One direction of a reliable connection: segments arrive in order, each once, or not at all any more. A partition
- * holds them until the first retransmission after its end. A machine that has restarted answers that with a reset.
+ * One direction of a reliable connection. Segments arrive once and in order until it breaks. A partition delays them
+ * until the first retransmission after it heals. A machine that has restarted responds with a reset.
  */
 export class Pipe {
   readonly #world: PipeWorld;
@@ -28,18 +28,18 @@ export class Pipe {
   readonly #to: Life;
   readonly #queue = new Deque<Segment>();
   #lastAt = 0;
-  /** When the last segment has left the sender. */
+  /** The time at which the last queued segment finishes transmitting. */
   #sentAt = 0;
   #armed = false;
   #paused = false;
   #closed = false;
   #stalledSince: number | null = null;
   #undeliveredBytes = 0;
-  /** At the receiver. */
+  /** Called on the receiving side with each segment. */
   onDeliver: (payload: unknown) => void = () => {};
-  /** At the sender, after each delivery: {@linkcode undeliveredBytes} has shrunk. */
+  /** Called on the sending side after each delivery, when {@linkcode undeliveredBytes} has decreased. */
   onDrained: () => void = () => {};
-  /** The connection has broken; called at most once. */
+  /** Called at most once, when the connection breaks. */
   onBroken: (reason: string) => void = () => {};
 
   constructor(world: PipeWorld, from: Life, to: Life) {
@@ -118,7 +118,7 @@ export class Pipe {
     const lostMs = scheduler.nowMs - (this.#stalledSince ??= scheduler.nowMs);
     if (lostMs >= stallTimeoutMs) return this.#break("timed out");
     this.#armed = true;
-    // A millisecond more, so that rounding never makes the same retransmission twice.
+    // The extra millisecond prevents rounding from repeating the same retransmission.
     scheduler.schedule(Math.min(nextResendMs(lostMs), stallTimeoutMs - lostMs) + 1, "resend", () => {
       this.#armed = false;
       this.#deliver();

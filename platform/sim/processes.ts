@@ -9,11 +9,11 @@ export interface SimProgramContext {
   readonly stdin: ReadableStream<Uint8Array> | null;
   writeStdout(bytes: Uint8Array): void;
   writeStderr(bytes: Uint8Array): void;
-  /** Aborts with SIGTERM or SIGINT; a program that ignores it goes on until SIGKILL. */
+  /** Aborts on SIGTERM or SIGINT. A program that ignores it runs until SIGKILL. */
   readonly signal: AbortSignal;
 }
 
-/** A program of the simulated world; the promise gives its exit code. */
+/** A simulated program. It resolves with its exit code. */
 export type SimProgram = (context: SimProgramContext) => Promise<number>;
 
 interface Output {
@@ -38,7 +38,7 @@ function output(): Output {
   };
 }
 
-/** Child processes as functions; a program that was not registered is not found. */
+/** Simulates child processes with functions. Spawning an unregistered program fails with `notFound`. */
 export function createSimProcesses(life: Life, programs: ReadonlyMap<string, SimProgram>): Processes {
   let nextPid = 1000;
   return {
@@ -76,7 +76,7 @@ export function createSimProcesses(life: Life, programs: ReadonlyMap<string, Sim
         kill(signal) {
           if (!running) return;
           if (signal === "SIGKILL") return end({ code: 128 + signalNumbers.SIGKILL, signal });
-          if (signal === "SIGSTOP" || signal === "SIGCONT") return; // a function cannot be stopped in its middle
+          if (signal === "SIGSTOP" || signal === "SIGCONT") return; // A running function cannot be suspended.
           killed = signal;
           abort.abort();
         },

@@ -16,15 +16,14 @@ export interface TaskHandle {
 }
 
 /**
- * A turn of the event loop of its own, which the engine only begins with an empty microtask queue, however long the
- * chains of promises were. Nothing else may have macrotasks under way while the world runs: then every promise settles
- * in an order that the seed alone decides.
+ * Waits for the next event loop turn, which drains all microtasks. No other macrotasks may be pending while the world
+ * runs, so that the seed alone determines the order in which promises settle.
  */
 function turn(): Promise<void> {
   return new Promise((resolve) => void setImmediate(resolve));
 }
 
-/** The engine's own microtask checkpoint; null where this Deno does not show it, and then every task gets a turn. */
+/** V8's microtask checkpoint, or null if this Deno does not expose it, in which case each task needs a full turn. */
 const runMicrotasks = findRunMicrotasks();
 
 function findRunMicrotasks(): (() => void) | null {
@@ -36,22 +35,22 @@ function findRunMicrotasks(): (() => void) | null {
 }
 
 /**
- * A shorter delay may be nothing beside the time it is added to: who waits for the rest of it would wait for ever, at one
- * moment. No real timer is as fine.
+ * The minimum positive delay. A smaller one could vanish in floating-point addition, so that code which sleeps until a
+ * deadline would loop forever. No real timer is this precise.
  */
 const shortestDelayMs = 1e-3;
-/** Tasks between two turns of the event loop: only there are rejections that nobody handles noticed. */
+/** The tasks to run per event loop turn. Unhandled rejections are only detected between turns. */
 const tasksPerTurn = runMicrotasks === null ? 1 : 256;
 
-/** Tasks and clock reads within one virtual millisecond that no working component comes near. */
+/** More tasks and clock reads than this in one virtual millisecond indicate a busy loop. */
 const spinLimit = 1_000_000;
 
-/** A component works without end while virtual time stands still. On a real machine it would hang. */
+/** Thrown when a component loops without advancing virtual time. On a real machine it would hang. */
 class SpinError extends Error {
   override readonly name = "SpinError";
 }
 
-/** Virtual time and the queue of everything that will happen, ordered by (time, order of scheduling). */
+/** The virtual clock and the queue of future tasks, ordered by time and then by scheduling order. */
 export class Scheduler {
   readonly trace = new TraceHash();
   readonly #queue = new Heap<Task>((a, b) => a.at < b.at || (a.at === b.at && a.id < b.id));
@@ -59,7 +58,7 @@ export class Scheduler {
   #nextId = 0;
   #executed = 0;
   #running = false;
-  /** Since `#busySinceMs`, which is less than a virtual millisecond ago. */
+  /** The tasks and clock reads since `#busySinceMs`, which is less than a virtual millisecond ago. */
   #busy = 0;
   #busySinceMs = 0;
   #lastReader = "the driver";
@@ -75,8 +74,8 @@ export class Scheduler {
   }
 
   /**
-   * Counts a read of the clock. A spin through timers fails the run after its next task; one that never leaves the
-   * microtask queue can only be ended from in here. @throws SpinError
+   * Counts a clock read, to detect busy loops that never leave the microtask queue. Loops through timers are detected
+   * after each task instead. @throws SpinError
    */
   clockRead(machine: string): void {
     if (!this.#running) return;
@@ -88,7 +87,7 @@ export class Scheduler {
     return new SpinError(`${this.#lastReader} spins at virtual time ${this.#nowMs} ms: it works and no time passes`);
   }
 
-  /** @param label a fixed text, part of the trace @param detail a number that goes into the trace too */
+  /** Schedules a task. `label`, a constant string, and `detail` are added to the trace hash. */
   schedule(delayMs: number, label: string, run: () => void, detail = 0): TaskHandle {
     invariant(!Number.isNaN(delayMs), `A delay must be a number (${label})`);
     const task: Task = {
@@ -103,8 +102,9 @@ export class Scheduler {
   }
 
   /**
-   * Runs tasks, each to quiet, until `predicate` holds (checked first and after every task) or nothing is left up to
-   * `limitMs`; time then stands at `limitMs`. Returns whether it held. An error thrown by a task ends the run.
+   * Runs tasks, each with all its microtasks, until `predicate` holds, and returns true. It is checked first and after
+   * every task. If no task is left up to `limitMs`, it advances to that time and returns false. An error in a task ends
+   * the run.
    */
   async runUntil(predicate: () => boolean, limitMs: number): Promise<boolean> {
     invariant(!this.#running, "The world is already running: only its driver may run it");
@@ -113,7 +113,7 @@ export class Scheduler {
       for (;;) {
         await turn();
         const held = await new Promise<boolean | null>((resolve, reject) => {
-          // Not from a microtask: the engine does not begin a checkpoint within another.
+          // Run from a macrotask, because microtask checkpoints cannot nest.
           setImmediate(() => {
             try {
               resolve(this.#runTasks(predicate, limitMs));
@@ -129,7 +129,7 @@ export class Scheduler {
     }
   }
 
-  /** @return null: a turn of the event loop is due */
+  /** Runs one batch of tasks. Returns the result for `runUntil`, or null if the event loop needs a turn first. */
   #runTasks(predicate: () => boolean, limitMs: number): boolean | null {
     for (let left = tasksPerTurn; left > 0; left--) {
       if (predicate()) return true;

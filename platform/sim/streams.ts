@@ -5,10 +5,10 @@ import { whenOpen } from "./connections.ts";
 import type { Life } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
 
-/** A writer waits while so much is under way; a reader stops the sender while it holds so much. */
+/** The flow control window: the most bytes in flight, and the most that a reader buffers. */
 const windowBytes = 64 * 1024;
 
-/** The end of one direction; the other goes on. */
+/** Marks a half-close. The other direction stays open. */
 const endOfStream = Symbol("end of stream");
 
 class SimByteConnection implements ByteConnection {

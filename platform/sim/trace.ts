@@ -1,10 +1,10 @@
-/** A running 64-bit FNV-1a-like hash of what the world did: equal seeds must give equal hashes. */
+/** A running 64-bit hash of simulation events, similar to FNV-1a. Equal seeds must produce equal hashes. */
 export class TraceHash {
   #low = 0x811c9dc5 | 0;
   #high = 0xcbf29ce4 | 0;
   readonly #float = new Float64Array(1);
   readonly #words = new Uint32Array(this.#float.buffer);
-  /** Labels are few and fixed; each is hashed once. */
+  /** Caches the hash of each label, since there are only a few. */
   readonly #labels = new Map<string, number>();
 
   addNumber(value: number): void {

@@ -1,10 +1,10 @@
-/** Thrown by an ambient effect that code under simulation must not use. */
+/** Thrown when simulated code uses a nondeterministic global API. */
 export class TripwireError extends Error {
   override readonly name = "TripwireError";
 }
 
 export interface Tripwires extends Disposable {
-  /** Puts the originals back. Idempotent. */
+  /** Restores the original globals. Idempotent. */
   restore(): void;
 }
 
@@ -14,7 +14,7 @@ function trip(what: string): never {
   );
 }
 
-function wire(target: object, key: string, replacement: unknown): () => void {
+function replaceProperty(target: object, key: string, replacement: unknown): () => void {
   const original = Object.getOwnPropertyDescriptor(target, key);
   Object.defineProperty(target, key, { value: replacement, configurable: true, writable: true });
   return () => {
@@ -24,8 +24,8 @@ function wire(target: object, key: string, replacement: unknown): () => void {
 }
 
 /**
- * `new Date(x)` stays; `new Date()`, `Date()` and `Date.now()` read a clock. No Proxy: `x instanceof Date` is asked for
- * each value that msgpack encodes.
+ * Returns a Date constructor that throws for `new Date()`, `Date()` and `Date.now()`. It is not a Proxy, because
+ * msgpack evaluates `x instanceof Date` for every value that it encodes.
  */
 function guardedDate(RealDate: DateConstructor): DateConstructor {
   function Guarded(...args: unknown[]): Date {
@@ -42,19 +42,19 @@ function guardedDate(RealDate: DateConstructor): DateConstructor {
 }
 
 /**
- * Makes ambient time, chance, timers and network throw until restored: `using tripwires = installTripwires()`.
- * Whole-process: one at a time, and nothing real may run beside it.
+ * Makes the global time, randomness, timer and fetch APIs throw until restored: `using tripwires = installTripwires()`.
+ * It affects the whole process, so install only one at a time and run no real I/O meanwhile.
  */
 export function installTripwires(): Tripwires {
   const restores = [
-    wire(globalThis, "Date", guardedDate(Date)),
-    wire(Math, "random", () => trip("Math.random()")),
-    wire(performance, "now", () => trip("performance.now()")),
-    wire(crypto, "randomUUID", () => trip("crypto.randomUUID()")),
-    wire(crypto, "getRandomValues", () => trip("crypto.getRandomValues()")),
-    wire(AbortSignal, "timeout", () => trip("AbortSignal.timeout()")),
+    replaceProperty(globalThis, "Date", guardedDate(Date)),
+    replaceProperty(Math, "random", () => trip("Math.random()")),
+    replaceProperty(performance, "now", () => trip("performance.now()")),
+    replaceProperty(crypto, "randomUUID", () => trip("crypto.randomUUID()")),
+    replaceProperty(crypto, "getRandomValues", () => trip("crypto.getRandomValues()")),
+    replaceProperty(AbortSignal, "timeout", () => trip("AbortSignal.timeout()")),
     ...["setTimeout", "setInterval", "setImmediate", "fetch"].map((name) =>
-      wire(globalThis, name, () => trip(`${name}()`))
+      replaceProperty(globalThis, name, () => trip(`${name}()`))
     ),
   ];
   function restore(): void {

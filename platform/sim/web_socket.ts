@@ -2,16 +2,16 @@ import type { WebSocketChannel } from "../mod.ts";
 import { type HttpMessage, messageBytes } from "./http_messages.ts";
 import type { Endpoint } from "./network.ts";
 
-/** Status of a connection that ended without a goodbye; never sent (RFC 6455 7.1.5). */
+/** The status of a connection that ended without a close frame. It is never sent (RFC 6455 7.1.5). */
 const abnormalClosure = 1006;
 
-/** Either end. It takes over the endpoint's callbacks; a close is answered by the other end, as RFC 6455 7.1.2 has it. */
+/** Either end of a simulated WebSocket. It takes over the endpoint's callbacks and echoes a close (RFC 6455 7.1.2). */
 export class SimWebSocket implements WebSocketChannel {
   readonly protocol: string;
   onMessage: (data: Uint8Array | string) => void = () => {};
   onClose: (code: number, reason: string) => void = () => {};
   readonly #endpoint: Endpoint;
-  /** Sent before the handshake was answered. */
+  /** Sends that are queued until the handshake completes. Null afterwards. */
   #pending: (() => void)[] | null = [];
   #state: "open" | "closing" | "closed" = "open";
 
@@ -24,10 +24,10 @@ export class SimWebSocket implements WebSocketChannel {
     return this.#endpoint.closed ? 0 : this.#endpoint.undeliveredBytes;
   }
 
-  /** The handshake is done. */
+  /** Called when the handshake completes. */
   open(): void {
     const endpoint = this.#endpoint;
-    endpoint.onMessage = (payload) => this.#receive(payload as HttpMessage); // only Exchange and we send here
+    endpoint.onMessage = (payload) => this.#receive(payload as HttpMessage); // Only HttpMessages are sent here.
     endpoint.onClose = () => this.#finish(abnormalClosure, "");
     const pending = this.#pending ?? [];
     this.#pending = null;

@@ -17,13 +17,13 @@ import { Scheduler } from "./scheduler.ts";
 import { createSimStreams } from "./streams.ts";
 
 export interface WorldOptions {
-  /** Any safe integer. Everything that happens follows from it and from what the driver does. */
+  /** Any safe integer. The seed and the driver's actions fully determine the run. */
   readonly seed: number;
   /** Wall clock at virtual time 0, milliseconds since the epoch. Default 2026-01-01. */
   readonly epochMs?: number;
   /** Default 127 s, as on Linux (tcp_syn_retries). */
   readonly dialTimeoutMs?: number;
-  /** After so long without being able to deliver, a connection breaks. Default 925 s, as on Linux (tcp_retries2). */
+  /** A connection breaks after delivering nothing for this long. Default 925 s, as on Linux (tcp_retries2). */
   readonly stallTimeoutMs?: number;
   /** Default "warn". */
   readonly logLevel?: LogLevel;
@@ -33,7 +33,7 @@ export interface WorldOptions {
 
 export interface SimHost {
   readonly name: string;
-  /** The running process's. Throws after a crash, before {@linkcode restart}. */
+  /** The platform of the running process. Reading it throws between a crash and {@linkcode restart}. */
   readonly platform: Platform;
   readonly running: boolean;
   readonly disk: SimDisk;
@@ -41,34 +41,34 @@ export interface SimHost {
   /** Programs that `platform.processes.spawn` finds. */
   readonly programs: Map<string, SimProgram>;
   /**
-   * Ends the process: timers, connections and un-synced data are gone, promises under way never settle. Peers see their
-   * connections break; with `silent` (the machine lost power) they see nothing, and what they send vanishes.
-   * `keepDisk`: only the process died, the kernel still writes back what it was given.
+   * Kills the process. Its timers, connections and unsynced data are lost, and its pending promises never settle. Peers
+   * see a reset, unless `silent` (power loss) makes their packets vanish instead. With `keepDisk` only the process
+   * dies, so the kernel still writes back its unsynced data.
    */
   crash(options?: { silent?: boolean; keepDisk?: boolean }): void;
-  /** A new process on the surviving disk. */
+  /** Starts a new process with the disk content that survived. */
   restart(): Platform;
-  /** Nothing on this host runs for `durationMs` (a garbage collection, a suspended machine); clocks go on. */
+  /** Freezes the host for `durationMs`, as a GC pause would. Its clocks keep running. */
   stall(durationMs: number): void;
-  /** Moves the wall clock; the monotonic one does not notice. */
+  /** Steps the wall clock without affecting the monotonic clock. */
   jumpWallClock(byMs: number): void;
-  /** Local milliseconds per virtual millisecond from now on: 1.01 runs fast. */
+  /** Sets the local milliseconds that pass per virtual millisecond. For example, 1.01 runs fast. */
   setClockRate(rate: number): void;
 }
 
 export interface SimNetworkControl {
   setDefaultLink(options: Partial<LinkOptions>): void;
-  /** One way. */
+  /** Configures one direction of a link. */
   setLink(from: string, to: string, options: Partial<LinkOptions>): void;
-  /** Back to the default for every link. */
+  /** Resets every link to the default options. */
   resetLinks(): void;
-  /** Nothing passes between the two groups, either way. */
+  /** Blocks traffic between the two groups in both directions. */
   partition(groupA: readonly string[], groupB: readonly string[]): void;
-  /** Nothing passes from one to the other; the way back is open. */
+  /** Blocks traffic from `from` to `to` only. */
   partitionOneWay(from: readonly string[], to: readonly string[]): void;
-  /** Nothing arrives for `durationMs`, then all of it does, in order. */
+  /** Holds all traffic for `durationMs`, and then delivers it in order. */
   clog(from: string, to: string, durationMs: number): void;
-  /** Ends every partition and clogging. Connections go on at their next retransmission. */
+  /** Removes all partitions and clogs. Connections resume at their next retransmission. */
   heal(): void;
 }
 
@@ -81,19 +81,19 @@ export interface World {
   /** Timers of running processes that have neither fired nor been cancelled. */
   readonly pendingTimers: number;
   readonly network: SimNetworkControl;
-  /** For the driver's own choices; independent of what the hosts draw. */
+  /** The test driver's random generator, which is independent of the hosts' generators. */
   readonly random: Prng;
-  /** The host of that name, made and started when it is new. */
+  /** Returns the named host, creating and starting it on first use. */
   host(name: string): SimHost;
-  /** For the driver: runs `fn` in the world, belonging to no host. */
+  /** Schedules `fn` in virtual time for the test driver, independently of any host. */
   schedule(delayMs: number, fn: () => void): void;
   /** Runs until virtual time `untilMs`. */
   run(untilMs: number): Promise<void>;
-  /** Whether `predicate` came to hold before virtual time `limitMs`. */
+  /** Runs until `predicate` holds or virtual time reaches `limitMs`. Returns whether it held. */
   runUntil(predicate: () => boolean, limitMs: number): Promise<boolean>;
-  /** Runs until `work` settles and gives its result; throws when it has not by virtual time `limitMs`. */
+  /** Runs until `work` settles and returns its result. Throws if virtual time reaches `limitMs` first. */
   complete<T>(work: Promise<T>, limitMs?: number): Promise<T>;
-  /** Equal for equal seeds and drivers; sixteen hexadecimal digits. */
+  /** Returns a 16-digit hex hash of the run so far, which is equal for equal seeds and drivers. */
   traceHash(): string;
 }
 
@@ -319,7 +319,7 @@ class SimWorld implements World {
   }
 }
 
-/** A world in which a seed decides everything. Drive it with `run`, `runUntil` or `complete`, never two at a time. */
+/** Creates a deterministic simulation. Drive it with `run`, `runUntil` or `complete`, one call at a time. */
 export function createWorld(options: WorldOptions): World {
   return new SimWorld(options);
 }

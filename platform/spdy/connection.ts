@@ -12,7 +12,7 @@ export interface SpdyCarrier {
   close(): void;
 }
 
-/** SPDY on a connection of its own. @param readBytes the most that is read at once */
+/** Adapts a raw byte connection as a SPDY transport. `readBytes` is the read buffer size. */
 export function bytesCarrier(connection: ByteConnection, readBytes: number): SpdyCarrier {
   const buffer = new Uint8Array(readBytes);
   return {
@@ -41,7 +41,7 @@ export class SpdyStream {
   #writeEnded = false;
   #wake: () => void = () => {};
 
-  /** @param isOwn this end opened it */
+  /** @param isOwn whether this end opened the stream */
   constructor(connection: SpdyConnection, id: number, headers: SpdyHeaders, isOwn = false) {
     this.#isOwn = isOwn;
     this.#connection = connection;
@@ -49,12 +49,12 @@ export class SpdyStream {
     this.headers = headers;
   }
 
-  /** The peer gave the stream up, or the connection ended. */
+  /** Whether the peer reset the stream or the connection closed. */
   get isReset(): boolean {
     return this.#reset;
   }
 
-  /** The next data; null when the peer has ended its half, or the stream was reset. */
+  /** Returns the next chunk, or null once the peer has half-closed or the stream was reset. */
   async read(): Promise<Uint8Array | null> {
     for (;;) {
       const chunk = this.#chunks.shift();
@@ -67,7 +67,7 @@ export class SpdyStream {
     }
   }
 
-  /** Silently drops what a reset stream can no longer carry. */
+  /** Writes `bytes`. They are silently dropped if the stream was reset or ended. */
   async write(bytes: Uint8Array): Promise<void> {
     for (let at = 0; at < bytes.length; at += maxDataBytes) {
       if (this.#reset || this.#writeEnded) return;
@@ -75,7 +75,7 @@ export class SpdyStream {
     }
   }
 
-  /** Ends this half. Idempotent. */
+  /** Half-closes the stream. Idempotent. */
   async end(): Promise<void> {
     if (this.#writeEnded || this.#reset) return;
     this.#writeEnded = true;
@@ -96,7 +96,7 @@ export class SpdyStream {
   breakOff(): void {
     this.#reset = true;
     this.#ended = true;
-    // Go's server resets its streams right behind a command's last output, which a client still has to read.
+    // A client keeps unread data, because Go's server resets streams right after a command's last output.
     if (!this.#isOwn) { for (const chunk of this.#chunks.splice(0)) this.#connection.consumed(chunk.length); }
     this.#wake();
   }
@@ -107,8 +107,8 @@ export class SpdyStream {
 }
 
 /**
- * Either end of SPDY/3.1, as far as Kubernetes uses it: streams that the client opens, with data both ways. There are no
- * windows, because Go's peer neither opens nor minds them: who reads too slowly stops the whole connection.
+ * Either end of the SPDY/3.1 subset that Kubernetes uses: bidirectional streams that the client opens. There is no flow
+ * control, because Go's implementation ignores it, so one slow reader stalls the whole connection.
  * @see SPDY Protocol Draft 3.1; kubernetes staging/src/k8s.io/streaming/pkg/httpstream/spdy
  */
 export class SpdyConnection {
@@ -123,7 +123,7 @@ export class SpdyConnection {
   #resumeReading: () => void = () => {};
   #closed = false;
 
-  /** @param accept of a server: takes a new stream, or refuses it */
+  /** @param accept called on a server with each new stream. It returns false to reject the stream. */
   constructor(carrier: SpdyCarrier, accept: (stream: SpdyStream) => boolean = () => false) {
     this.#carrier = carrier;
     this.#accept = accept;
@@ -135,13 +135,13 @@ export class SpdyConnection {
     this.#lastStream = id;
     const stream = new SpdyStream(this, id, headers, true);
     this.#streams.set(id, stream);
-    // No stream that it belongs to, no priority, no credential.
+    // The associated stream ID, priority and credential slot are all zero.
     const head = [id, 0, new Uint8Array(2)] as const;
     await this.send(controlFrame(frameTypes.synStream, 0, ...head, this.#encoder.encode(headers)));
     return stream;
   }
 
-  /** Reads until the peer has gone or breaks the protocol. Never rejects. */
+  /** Processes frames until the peer disconnects or violates the protocol. Never rejects. */
   async run(): Promise<void> {
     try {
       for (let bytes = await this.#carrier.read(); bytes !== null; bytes = await this.#carrier.read()) {
@@ -191,7 +191,7 @@ export class SpdyConnection {
   async #take(frame: RawFrame): Promise<void> {
     if (frame.kind === "data") {
       const stream = this.#streams.get(frame.stream);
-      if (stream === undefined) return; // it was reset while this was on its way
+      if (stream === undefined) return; // The stream was reset while this frame was in flight.
       this.#unread += frame.payload.length;
       return stream.take(frame.payload, (frame.flags & flagFin) !== 0);
     }
@@ -206,11 +206,11 @@ export class SpdyConnection {
       }
       case frameTypes.synReply:
       case frameTypes.headers:
-        this.#decoder.decode(frame.payload.subarray(4)); // for the state of the inflater alone
+        this.#decoder.decode(frame.payload.subarray(4)); // Decoded only to keep the inflater's state in sync.
         return;
       case frameTypes.ping:
         return await this.send(controlFrame(frameTypes.ping, 0, wordAt(frame.payload, 0)));
-      default: // SETTINGS, WINDOW_UPDATE and GOAWAY ask for nothing; the end of the bytes says the rest.
+      default: // SETTINGS, WINDOW_UPDATE and GOAWAY are ignored.
     }
   }
 

@@ -1,8 +1,7 @@
 import { utf8 } from "../../base/bytes.ts";
 
 /**
- * The preset dictionary of both ends' zlib streams for header blocks: names and values that requests of 2012 were
- * likely to hold. Each name has its four-byte length before it, as in a header block.
+ * The header names in SPDY's preset zlib dictionary. In the dictionary each has a four-byte length prefix.
  * @see SPDY Protocol Draft 3.1, 2.6.10.1
  */
 const names = [
@@ -34,7 +33,7 @@ function build(): Uint8Array {
 
 export const headerDictionary: Uint8Array = build();
 
-/** RFC 1950. */
+/** Returns the Adler-32 checksum (RFC 1950). */
 export function adler32(bytes: Uint8Array): number {
   let a = 1;
   let b = 0;

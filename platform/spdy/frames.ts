@@ -1,7 +1,7 @@
 import { concatBytes } from "../../base/bytes.ts";
 import { maxFrameBytes } from "./limits.ts";
 
-/** The peer breaks the protocol: nothing that follows can be trusted. */
+/** A protocol violation by the peer, after which the connection is unusable. */
 export class SpdyError extends Error {
   override readonly name = "SpdyError";
 }
@@ -27,7 +27,7 @@ export const flagFin = 1;
 const version = 3;
 const headLength = 8;
 
-/** Cuts bytes, however they come, into frames. Holds at most one frame. */
+/** Splits a byte stream into frames. It buffers at most one frame. */
 export class FrameReader {
   #pending: Uint8Array = new Uint8Array(0);
 
@@ -46,7 +46,7 @@ export class FrameReader {
   }
 }
 
-/** Head and payload; null: the head has not come. */
+/** Returns the frame's length including its header, or null if the header is incomplete. */
 function frameLength(bytes: Uint8Array): number | null {
   if (bytes.length < headLength) return null;
   const length = headLength + ((byteAt(bytes, 5) << 16) | (byteAt(bytes, 6) << 8) | byteAt(bytes, 7));

@@ -8,8 +8,8 @@ import { maxHeaderBytes, maxHeaders } from "./limits.ts";
 export type SpdyHeaders = ReadonlyMap<string, string>;
 
 /**
- * Writes header blocks into one zlib stream. They are stored, not compressed: a handful of short headers a stream are
- * not worth a compressor, and every decoder reads both.
+ * Encodes header blocks as one zlib stream of uncompressed (stored) blocks. The few short headers per stream are not
+ * worth compressing.
  * @see RFC 1950 (FDICT), RFC 1951 3.2.4
  */
 export class HeaderEncoder {
@@ -29,10 +29,10 @@ export class HeaderEncoder {
   }
 }
 
-/** An empty stored block: Go's inflater hands nothing out before it has seen the head of the block that follows. */
+/** An empty stored block. Go's inflater emits no data until it sees the next block's header. */
 const flush = Uint8Array.of(0, 0, 0, 0xff, 0xff);
 
-/** Deflate with a 32 KiB window and a preset dictionary, which its checksum names. */
+/** Returns a zlib header for a 32 KiB window and the preset dictionary, identified by its checksum. */
 function zlibHeader(): Uint8Array {
   const header = new Uint8Array(6);
   header.set([0x78, 0xbb]);
@@ -53,10 +53,12 @@ function plainBlock(headers: SpdyHeaders): Uint8Array {
   return block;
 }
 
-/** Compressed bytes that are inflated at once: with deflate's factor of 1032 at most 264 KiB beyond the bound. */
+/**
+ * The compressed bytes inflated per step. At deflate's maximum ratio of 1032 a step overshoots the limit by 264 KiB.
+ */
 const inflateStep = 256;
 
-/** Reads header blocks, which are one zlib stream over a connection: a block cannot be left out. */
+/** Decodes header blocks. All blocks on a connection form one zlib stream, so none may be skipped. */
 export class HeaderDecoder {
   readonly #inflate = new Unzlib({ dictionary: headerDictionary }, (chunk) => {
     this.#size += chunk.length;
@@ -65,13 +67,13 @@ export class HeaderDecoder {
   #inflated: Uint8Array[] = [];
   #size = 0;
 
-  /** @throws SpdyError the connection is of no more use */
+  /** @throws SpdyError, after which the connection is unusable */
   decode(block: Uint8Array): SpdyHeaders {
     this.#inflated = [];
     this.#size = 0;
     try {
       for (let at = 0; at < block.length; at += inflateStep) {
-        // A copy: the inflater keeps what it was given until it has all of a symbol.
+        // Pass a copy, because the inflater retains its input until a symbol is complete.
         this.#inflate.push(block.slice(at, at + inflateStep));
         if (this.#size > maxHeaderBytes) throw new SpdyError(`headers of more than ${maxHeaderBytes} bytes`);
       }

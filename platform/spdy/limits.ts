@@ -1,13 +1,13 @@
-/** Every bound of SPDY, bytes unless the name says otherwise. */
+/** The limits of the SPDY implementation. */
 
 /** The longest frame that is read; Go's peer writes at most 32 KiB of data in one. */
 export const maxFrameBytes = 1024 * 1024;
-/** One frame's headers, inflated; and their number. */
+/** The limits on one frame's decompressed header size and header count. */
 export const maxHeaderBytes = 64 * 1024;
 export const maxHeaders = 100;
 /** Streams open at once on one connection. */
 export const maxStreams = 512;
-/** Data of all streams that wait for their readers before the connection is read no further. */
+/** Reading from the connection pauses while its streams hold more unread data than this. */
 export const maxUnreadBytes = 1024 * 1024;
-/** Data in one frame that is written. */
+/** The largest payload of an outgoing data frame. */
 export const maxDataBytes = 32 * 1024;

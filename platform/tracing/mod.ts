@@ -1,4 +1,4 @@
-/** Traces in OpenTelemetry's form: who makes spans, and where they go. */
+/** Creates OpenTelemetry spans and writes them to files. */
 export { createTracer, type Span, type SpanSink, type Tracer } from "./tracer.ts";
 export type { AttributeValue, OtlpSpan, SpanKind } from "./otlp.ts";
 export { openTraceFile, type TraceFile } from "./trace_file.ts";

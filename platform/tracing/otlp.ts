@@ -1,5 +1,5 @@
 /**
- * Spans as OTLP says them in JSON: ids are hexadecimal, kinds are numbers, 64-bit integers are texts.
+ * A span in OTLP's JSON encoding: IDs are hexadecimal, kinds are numbers, and 64-bit integers are strings.
  * @see https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding, opentelemetry/proto/trace/v1/trace.proto
  */
 export interface OtlpSpan {
@@ -12,7 +12,7 @@ export interface OtlpSpan {
   readonly endTimeUnixNano: string;
   readonly attributes: readonly OtlpAttribute[];
   readonly links?: readonly { readonly traceId: string; readonly spanId: string }[];
-  /** Code 2: it failed; absent: nobody said. */
+  /** Code 2 means an error. An absent code means that the status is unset. */
   readonly status: { readonly code?: 2; readonly message?: string };
 }
 
@@ -21,10 +21,10 @@ export interface OtlpAttribute {
   readonly value: { readonly stringValue: string } | { readonly intValue: string } | { readonly boolValue: boolean };
 }
 
-/** Numbers are whole. */
+/** A span attribute's value. Numbers are truncated to integers. */
 export type AttributeValue = string | number | boolean;
 
-/** `server`: answers another process; `client`: asks one; `internal`: neither. */
+/** A `server` span handles a request from another process, and a `client` span sends one. */
 export type SpanKind = "internal" | "server" | "client";
 
 export const otlpKinds: Readonly<Record<SpanKind, number>> = { internal: 1, server: 2, client: 3 };
@@ -40,12 +40,12 @@ export function otlpAttribute(key: string, value: AttributeValue): OtlpAttribute
   }
 }
 
-/** To the microsecond, as far as a number of milliseconds since the epoch is exact. */
+/** Converts epoch milliseconds to a nanosecond string, with the microsecond precision that a float allows. */
 export function nanosOf(epochMs: number): string {
   return `${Math.round(epochMs * 1000)}000`;
 }
 
-/** One line for a file: the message that an exporter would send. @param service which process these spans are of */
+/** Encodes spans as one line of OTLP JSON. `service` names the process that produced them. */
 export function otlpLine(service: string, spans: readonly OtlpSpan[]): string {
   const resource = {
     attributes: [otlpAttribute("service.name", service), otlpAttribute("service.namespace", "sauropod")],

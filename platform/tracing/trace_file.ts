@@ -5,16 +5,16 @@ import { RotatingFile } from "../rotating_file.ts";
 import { otlpLine, type OtlpSpan } from "./otlp.ts";
 import type { SpanSink } from "./tracer.ts";
 
-/** Spans in a file, a batch a line: what an OpenTelemetry collector's `otlpjsonfile` receiver reads. */
+/** A span file with one batch per line, as the OpenTelemetry collector's `otlpjsonfile` receiver expects. */
 export interface TraceFile extends SpanSink {
-  /** Writes what was taken, and closes. */
+  /** Flushes the queued spans and closes the file. */
   close(): Promise<void>;
 }
 
 /**
- * There is no file before there is a span. Spans that come while the disk works leave together; what it cannot keep up
- * with is dropped, and counted. A file that has grown too large becomes `path.1`, in the place of the one before it.
- * @param service which process these spans are of
+ * Returns a sink that creates the file on the first span. Spans that arrive during a write are batched, or dropped and
+ * counted if the queue is full. A file that grows too large is rotated to `path.1`.
+ * @param service the name of the process that produces the spans
  */
 export function openTraceFile(
   path: string,
@@ -39,7 +39,7 @@ export function openTraceFile(
         log.error("Cannot write traces", { path, spans: spans.length, error: String(error) });
       }
     }
-    // In the same turn as the last look: what comes after it begins anew.
+    // Cleared in the same tick as the last queue check, so that a later span starts a new drain.
     writing = null;
   }
 
@@ -47,7 +47,7 @@ export function openTraceFile(
     take(span) {
       if (waiting.length >= maxWaitingSpans) return lost.add(1);
       waiting.push(span);
-      // Not in this turn, which may bring more of them.
+      // Deferred, so that spans from the same tick share a batch.
       writing ??= Promise.resolve().then(drain);
     },
     async close() {

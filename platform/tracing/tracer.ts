@@ -2,20 +2,22 @@ import type { TraceContext } from "../../base/trace_context.ts";
 import type { Clock, Random } from "../mod.ts";
 import { type AttributeValue, nanosOf, otlpAttribute, otlpKinds, type OtlpSpan, type SpanKind } from "./otlp.ts";
 
-/** One timed piece of work of one trace. Nothing is written before its end. */
+/** One timed operation in a trace. It is exported when it ends. */
 export interface Span {
   readonly context: TraceContext;
   child(name: string, kind: SpanKind): Span;
   set(key: string, value: AttributeValue): void;
-  /** It did not end well, and why. */
+  /** Marks the span as failed. */
   fail(message: string): void;
-  /** Idempotent; what is said afterwards is lost. */
+  /** Ends the span. Later calls and changes are ignored. */
   end(): void;
 }
 
-/** Makes spans. Whether a trace is worth any is for the caller to say: there is no span that is not written. */
+/** Creates spans. Every span is exported, so sampling is the caller's decision. */
 export interface Tracer {
-  /** @param origin.parent the span, of whichever process, that this one is part of @param origin.link one that it only knows of */
+  /**
+   * Starts a span. `origin.parent`, which may be in another process, is its parent; `origin.link` is a related span.
+   */
   start(
     name: string,
     kind: SpanKind,
@@ -23,7 +25,7 @@ export interface Tracer {
   ): Span;
 }
 
-/** Takes the spans that have ended. It never waits. */
+/** Receives finished spans. It never blocks. */
 export interface SpanSink {
   take(span: OtlpSpan): void;
 }
@@ -74,17 +76,17 @@ function id(random: Random, length: number): string {
   return bytes.toHex();
 }
 
-/** The wall clock may have been set: its difference to the other clock counts anew. */
+/** A drop of more than this in the offset between the two clocks means that the wall clock was stepped. */
 const stepMs = 20;
 
 /**
- * Milliseconds since the epoch, with fractions: the wall clock says whole ones, and spans are shorter. Each look at both
- * clocks bounds their difference from below, so the greatest one seen is the nearest.
+ * Returns a clock of epoch milliseconds with fractions, which short spans need. The wall clock is truncated to whole
+ * milliseconds, so the largest offset from the monotonic clock seen so far is the most accurate.
  */
 function fineTime(clock: Clock): () => number {
   let offset = clock.now() - clock.monotonic();
   return () => {
-    // In this order: a pause between the two makes the difference smaller, which does no harm.
+    // Read in this order, so that a pause in between can only underestimate the offset.
     const wall = clock.now();
     const monotonic = clock.monotonic();
     const seen = wall - monotonic;

@@ -6,14 +6,14 @@ import { readBytes } from "./limits.ts";
 
 const guid = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
-/** RFC 6455 4.2.2: proves that the key was read. @param key the client's Sec-WebSocket-Key */
+/** Returns Sec-WebSocket-Accept for the client's Sec-WebSocket-Key (RFC 6455 4.2.2). */
 export function acceptKey(key: string): string {
   return createHash("sha1").update(key + guid).digest("base64");
 }
 
 /**
- * The server's end of a WebSocket whose handshake is done. Messages are asked for one at a time, so that a client is
- * held back by who reads it: the web's own WebSocket would read on into memory.
+ * The server end of an established WebSocket. Messages are pulled one at a time, which provides the backpressure that
+ * the standard WebSocket lacks.
  */
 export class ServerWebSocket {
   readonly #connection: ByteConnection;
@@ -27,12 +27,12 @@ export class ServerWebSocket {
     this.#connection = connection;
   }
 
-  /** How it ended, once {@linkcode read} has given null; 1006: without a word. */
+  /** The close status, once {@linkcode read} has returned null. 1006 means that there was no close frame. */
   get ending(): { readonly code: number; readonly reason: string } {
     return this.#ending;
   }
 
-  /** The next text or binary message; null when the client has closed, gone, or broken the protocol. */
+  /** Returns the next text or binary message, or null after a close, disconnect or protocol error. */
   async read(): Promise<Message | null> {
     try {
       for (;;) {
@@ -53,7 +53,7 @@ export class ServerWebSocket {
     }
   }
 
-  /** Resolves when the kernel has taken it. Silently drops what comes after the end. */
+  /** Sends a message and resolves when the kernel has accepted it. After a close, messages are dropped. */
   async send(data: Uint8Array | string): Promise<void> {
     if (typeof data === "string") await this.#write(encodeMessage(opcodes.text, utf8(data)));
     else await this.#write(encodeMessage(opcodes.binary, data));

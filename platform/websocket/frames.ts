@@ -1,7 +1,7 @@
 import { concatBytes } from "../../base/bytes.ts";
 import { maxMessageBytes } from "./limits.ts";
 
-/** The peer breaks RFC 6455; `code` is what it is to be told. */
+/** A violation of RFC 6455 by the peer. `code` is the close status to send. */
 export class WebSocketError extends Error {
   override readonly name = "WebSocketError";
   readonly code: number;
@@ -25,7 +25,7 @@ interface Frame {
   readonly payload: Uint8Array;
 }
 
-/** Cuts a client's bytes into messages. Holds at most one message. */
+/** Parses a client's byte stream into messages. It buffers at most one message. */
 export class MessageReader {
   #pending: Uint8Array = new Uint8Array(0);
   #parts: Uint8Array[] = [];
@@ -38,7 +38,7 @@ export class MessageReader {
     let rest = this.#pending.length === 0 ? bytes : concatBytes([this.#pending, bytes]);
     const messages: Message[] = [];
     for (;;) {
-      const cut = cutFrame(rest);
+      const cut = parseFrame(rest);
       if (cut === null) break;
       rest = rest.subarray(cut.length);
       const message = this.#join(cut.frame);
@@ -48,7 +48,7 @@ export class MessageReader {
     return messages;
   }
 
-  /** A whole message, from its last frame. */
+  /** Adds a frame, and returns the message if this frame completes it. */
   #join({ fin, opcode, payload }: Frame): Message | null {
     if (opcode >= opcodes.close) {
       if (!fin || payload.length > 125) throw new WebSocketError(1002, "control frame in parts");
@@ -69,8 +69,8 @@ export class MessageReader {
   }
 }
 
-/** The first frame, if all of it is there. */
-function cutFrame(bytes: Uint8Array): { frame: Frame; length: number } | null {
+/** Parses the first frame in `bytes`. Returns null if it is incomplete. */
+function parseFrame(bytes: Uint8Array): { frame: Frame; length: number } | null {
   if (bytes.length < 2) return null;
   const [first = 0, second = 0] = bytes;
   const opcode = first & 15;
@@ -92,7 +92,7 @@ function cutFrame(bytes: Uint8Array): { frame: Frame; length: number } | null {
   return { frame: { fin: (first & 0x80) !== 0, opcode, payload }, length: end };
 }
 
-/** A server's frame: whole, unmasked. */
+/** Encodes a message as a single unmasked server frame. */
 export function encodeMessage(opcode: number, data: Uint8Array): Uint8Array {
   const { length } = data;
   const head = new Uint8Array(length < 126 ? 2 : length < 0x1_0000 ? 4 : 10);

@@ -2,11 +2,11 @@ import { concatBytes } from "../../base/bytes.ts";
 import type { ByteConnection } from "../mod.ts";
 import { type Message, opcodes } from "./frames.ts";
 
-/** For tests: a client in this process, which reads what a server sends and says what it is told. */
+/** An in-memory WebSocket client for tests. Pass its `connection` to the server. */
 export class TestWebSocketClient {
   readonly connection: ByteConnection;
-  #sent: Uint8Array = new Uint8Array(0);
-  #said: Uint8Array[] = [];
+  #fromServer: Uint8Array = new Uint8Array(0);
+  #toServer: Uint8Array[] = [];
   #ended = false;
   #changed = Promise.withResolvers<void>();
 
@@ -14,14 +14,14 @@ export class TestWebSocketClient {
     this.connection = {
       remote: "test",
       read: async (into) => {
-        while (this.#said.length === 0 && !this.#ended) await this.#changed.promise;
-        const next = this.#said.shift();
+        while (this.#toServer.length === 0 && !this.#ended) await this.#changed.promise;
+        const next = this.#toServer.shift();
         if (next === undefined) return null;
         into.set(next);
         return next.length;
       },
       write: async (bytes) => {
-        this.#sent = concatBytes([this.#sent, bytes]);
+        this.#fromServer = concatBytes([this.#fromServer, bytes]);
         this.#wake();
       },
       closeWrite: async () => {},
@@ -32,12 +32,12 @@ export class TestWebSocketClient {
   /** The next message; null when the connection has ended. */
   async next(): Promise<Message | null> {
     for (;;) {
-      const [first = 0, second = 0, high = 0, low = 0] = this.#sent;
+      const [first = 0, second = 0, high = 0, low = 0] = this.#fromServer;
       const head = second < 126 ? 2 : 4;
       const length = second < 126 ? second : (high << 8) | low;
-      if (this.#sent.length >= head + length && this.#sent.length > 0) {
-        const data = this.#sent.slice(head, head + length);
-        this.#sent = this.#sent.slice(head + length);
+      if (this.#fromServer.length >= head + length && this.#fromServer.length > 0) {
+        const data = this.#fromServer.slice(head, head + length);
+        this.#fromServer = this.#fromServer.slice(head + length);
         return { opcode: first & 15, data };
       }
       if (this.#ended) return null;
@@ -45,10 +45,10 @@ export class TestWebSocketClient {
     }
   }
 
-  /** Up to 125 bytes. */
+  /** Sends a message of up to 125 bytes to the server. */
   say(data: Uint8Array, opcode: number = opcodes.binary): void {
     // A mask of zeros leaves the bytes as they are.
-    this.#said.push(concatBytes([Uint8Array.of(0x80 | opcode, 0x80 | data.length, 0, 0, 0, 0), data]));
+    this.#toServer.push(concatBytes([Uint8Array.of(0x80 | opcode, 0x80 | data.length, 0, 0, 0, 0), data]));
     this.#wake();
   }
 

@@ -17,24 +17,24 @@ import {
 } from "../wire.ts";
 
 /**
- * A backup in a file: the live pairs and the leases of one revision.
+ * The backup file format, which holds the live key-value pairs and the leases at one revision.
  *
- *     "sauropod-backup\n", then blocks: length u32 | checksum u32 | payload (msgpack array)
+ * "sauropod-backup\n", then blocks: length u32 | checksum u32 | payload (msgpack array)
  *
- * A checksum (CRC-32C) goes on from the block before it, so that blocks can be neither lost, swapped nor mixed from two
- * files; the last block is an end, so that a torn file shows. Kinds: 0 header, 1 pairs, 2 leases, 3 end.
+ * Each CRC-32C continues from the previous block's, which detects missing, reordered or foreign blocks. The final end
+ * block detects truncation. Block kinds: 0 header, 1 pairs, 2 leases, 3 end.
  */
 const magic = utf8("sauropod-backup\n");
 const formatVersion = 1;
 const blockHeadBytes = 8;
-/** Pairs are written once they have grown to this; one pair may be larger. */
+/** A block of pairs is written once it reaches this size. A single pair may be larger. */
 const blockBytes = 1024 * 1024;
 
 export interface BackupHeader {
   readonly clusterId: string;
   readonly revision: number;
   readonly savedAtMs: number;
-  /** A free text of the saver, for whoever restores the file. */
+  /** Free-form text for the person who restores the backup. */
   readonly note: string;
 }
 
@@ -53,7 +53,7 @@ export interface BackupSummary extends BackupHeader {
   readonly fileBytes: number;
 }
 
-/** Writes blocks behind each other. The file is whole only after `end`. */
+/** Writes a backup block by block. The file is complete only after `end`. */
 export class BackupWriter {
   readonly #file: DiskFile;
   #offset = 0;
@@ -80,7 +80,7 @@ export class BackupWriter {
     }
   }
 
-  /** @return bytes of the file, which is synced */
+  /** Writes the leases and the end block, syncs the file, and returns its totals. */
   async end(leases: readonly BackupLease[]): Promise<{ pairs: number; leases: number; fileBytes: number }> {
     await this.#flush();
     this.#leases = leases.length;
@@ -115,8 +115,8 @@ export class BackupWriter {
 }
 
 /**
- * Reads a backup to its end, checking every byte, and hands out its blocks on the way.
- * @throws StoreError InvalidArgument for a file that is no backup, Corrupt for one that is torn or damaged
+ * Reads and verifies a whole backup, calling `take` with each block.
+ * @throws StoreError InvalidArgument if the file is not a backup, or Corrupt if it is truncated or damaged
  */
 export async function readBackup(
   disk: Disk,
@@ -131,7 +131,7 @@ export async function readBackup(
   }
 }
 
-/** As {@linkcode readBackup}, a block when it is asked for; what is wrong with the file shows as late as it is met. */
+/** Like {@linkcode readBackup}, but yields blocks lazily, so damage is only detected when it is reached. */
 export async function* backupBlocks(disk: Disk, path: string): AsyncGenerator<BackupBlock, BackupSummary> {
   const file = await disk.open(path, {});
   try {

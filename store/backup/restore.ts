@@ -7,7 +7,7 @@ import { segmentBytes as defaultSegmentBytes } from "../wal/limits.ts";
 import { openStorage } from "../wal/open.ts";
 import { backupBlocks, type BackupSummary, readBackup } from "./format.ts";
 
-/** More revisions than any store hands out between a backup and its restore. etcd's guide gives `--bump-revision` the same. */
+/** More revisions than a store can issue between a backup and its restore. etcd suggests the same `--bump-revision`. */
 export const revisionBump = 1_000_000_000;
 
 /** Chooses the revision at which a restored store begins, given the saved one. All earlier ones count as compacted. */
@@ -18,7 +18,7 @@ export function bumpRevision(savedRevision: number): number {
 }
 
 export interface ReadStateOptions {
-  /** Gives the value that a key is to have. */
+  /** Returns the value to restore for a key. */
   readonly rewrite?: (kv: KeyValue) => Uint8Array;
   readonly chooseRevision?: RevisionChooser;
 }
@@ -31,13 +31,13 @@ export interface RestoredState extends SeedState {
 export interface SeedState {
   /** The restored store's revision, and the oldest one that can be watched from. */
   readonly revision: number;
-  /** The state machine's snapshot. A backup is read once more each time, so that it is never in memory as a whole. */
+  /** Streams the state machine snapshot. Each call rereads the backup, so that it is never fully in memory. */
   readonly parts: () => AsyncIterable<Uint8Array>;
 }
 
 /**
- * Reads a whole backup and says what a new cluster begins with.
- * @throws StoreError as `readBackup`, as do the parts
+ * Verifies a backup and returns the initial state for a new cluster.
+ * @throws StoreError like `readBackup`. Iterating over `parts` can throw it too.
  */
 export async function readState(
   disk: Disk,
@@ -46,7 +46,7 @@ export async function readState(
 ): Promise<RestoredState> {
   const leases = new Map<LeaseId, number>();
   const summary = await readBackup(disk, path, (block) => {
-    // They come last, and go first in a snapshot.
+    // Leases come last in a backup but first in a snapshot, so collect them in this pass.
     if (block.kind === "leases") { for (const { id, ttlSeconds } of block.leases) leases.set(id, ttlSeconds); }
   });
   const revision = await chooseRevision(summary.revision);
@@ -70,12 +70,12 @@ async function* partsOf(
   yield snapshot.end();
 }
 
-/** Entry 1 of a log that never was: what every member of the new cluster begins behind. */
-const beginning = { index: 1, term: 1 };
+/** The synthetic log position of the initial snapshot on every member of a restored cluster. */
+const seedPoint = { index: 1, term: 1 };
 
 /**
- * Lays out a new member's data directory, so that it starts with the restored state. Each member of the new cluster needs the same.
- * @throws StoreError InvalidArgument when the directory has anything in it
+ * Initializes a new member's data directory with the restored state. Every member must be seeded identically.
+ * @throws StoreError InvalidArgument if the directory is not empty
  */
 export async function seedMember(
   member: {
@@ -105,9 +105,9 @@ export async function seedMember(
       yield new Directory(configuration).encode();
       yield* parts();
     };
-    await storage.snapshots.write(beginning, withMembers());
-    const hardState = { term: beginning.term, vote: null, commit: beginning.index };
-    await storage.wal.append([{ kind: "snapshotMark", point: beginning }, { kind: "hardState", hardState }]);
+    await storage.snapshots.write(seedPoint, withMembers());
+    const hardState = { term: seedPoint.term, vote: null, commit: seedPoint.index };
+    await storage.wal.append([{ kind: "snapshotMark", point: seedPoint }, { kind: "hardState", hardState }]);
   } finally {
     await storage.wal.close();
   }

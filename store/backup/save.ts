@@ -3,14 +3,14 @@ import { pagesAt, revisionOf } from "../pages.ts";
 import { type Store, StoreError } from "../types.ts";
 import { type BackupHeader, type BackupLease, type BackupSummary, BackupWriter } from "./format.ts";
 
-/** A compaction may overtake a slow backup; then it begins again at the revision of that moment. */
+/** A backup restarts at the current revision if its revision is compacted meanwhile, up to this many attempts. */
 const attempts = 3;
-/** The TTL for a lease that ended while its keys were being read, since they must end in the restored store too. */
+/** The TTL for a lease that expired during the backup, so that its keys also expire after a restore. */
 const endedLeaseTtlSeconds = 60;
 
 /**
- * Saves what the store holds at one revision, page by page, so that no member stops for it and none holds a copy. The
- * file appears under its name only when it is whole and durable; one that is there already is never written over.
+ * Saves the store's content at one revision. It reads page by page, so no member blocks or holds a copy. The file
+ * appears at `path` only once it is complete and durable. An existing file is never overwritten.
  */
 export async function saveBackup(
   store: Store,
@@ -20,7 +20,7 @@ export async function saveBackup(
   const { disk, clock } = deps;
   const { path, clusterId, note } = target;
   if (await disk.stat(path) !== null) throw new StoreError("InvalidArgument", `Cannot save to ${path}: it exists`);
-  // Named after the cluster: the next save replaces what a killed one has left, and no file of the user.
+  // The name is per cluster, so the next save replaces the leftover of a killed one but no file of the user.
   const temporary = `${path}.${clusterId.slice(0, 8)}.tmp`;
   for (let attempt = 1;; attempt++) {
     try {
@@ -35,9 +35,9 @@ export async function saveBackup(
       await disk.syncDirectory(path.includes("/") ? path.slice(0, path.lastIndexOf("/")) || "/" : ".");
       return written;
     } catch (error) {
-      await disk.remove(temporary).catch(() => {}); // what failed first says more
-      const overtaken = error instanceof StoreError && error.code === "Compacted" && attempt < attempts;
-      if (!overtaken) throw error;
+      await disk.remove(temporary).catch(() => {}); // The original error is more useful.
+      const shouldRetry = error instanceof StoreError && error.code === "Compacted" && attempt < attempts;
+      if (!shouldRetry) throw error;
     }
   }
 }
@@ -58,7 +58,7 @@ async function writeAll(
   return { ...header, ...await writer.end(await leasesOf(store, leases)) };
 }
 
-/** Every lease there is, and those that the pairs name but that have ended since. */
+/** Returns all current leases, plus expired ones that the saved pairs still reference. */
 async function leasesOf(store: Store, named: ReadonlySet<bigint>): Promise<BackupLease[]> {
   const found: BackupLease[] = [];
   for (const id of new Set([...await store.leases(), ...named])) {

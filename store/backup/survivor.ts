@@ -13,10 +13,10 @@ import { decodeCommand } from "../wire.ts";
 import { type BackupHeader, BackupWriter } from "./format.ts";
 import { bumpRevision, type RevisionChooser, type SeedState } from "./restore.ts";
 
-/** Reads a member's data directory without changing it, to begin a new cluster from it. */
+/** The result of a read-only inspection of a member's data directory, for disaster recovery. */
 
 export interface MemberHealth {
-  /** Why the member would refuse to start; null: it would not. */
+  /** The reason why the member would refuse to start, or null if it can start. */
   readonly problem: string | null;
   /** The member's last entry; null if the log is empty or cannot be read. A log that was rolled back can be read. */
   readonly last: SnapshotPoint | null;
@@ -25,7 +25,7 @@ export interface MemberHealth {
 export async function inspectMember(location: LogLocation, watermark: WatermarkConfig): Promise<MemberHealth> {
   let last: SnapshotPoint | null = null;
   try {
-    // Before the log: a member that runs meanwhile only moves its log further ahead.
+    // Read the watermark first, so that a running member's log can only be ahead of it.
     const reached = await readWatermark(location.disk, watermark);
     const storage = await readStorage(location);
     const end = storage?.restored.entries.at(-1) ?? storage?.restored.snapshot;
@@ -39,8 +39,8 @@ export async function inspectMember(location: LogLocation, watermark: WatermarkC
 }
 
 /**
- * The state after all entries of the log, also those that the member did not know to be committed: a follower hears of
- * a commit after the client does. @throws StoreError Corrupt, DiskError
+ * Replays the whole log, including entries not known to be committed, because a follower learns of a commit later than
+ * the client does. @throws StoreError Corrupt, DiskError
  */
 async function readContent(location: LogLocation) {
   const storage = await readStorage(location);
@@ -49,7 +49,7 @@ async function readContent(location: LogLocation) {
   const { machine, mvcc } = createMachine(decodeCommand);
   if (snapshotData !== null) machine.restore(new Directory(noConfiguration).restore(snapshotData, noConfiguration));
   for (const { kind, index, data } of entries) if (kind === "command") machine.apply(index, data);
-  // From the index: an alarm would refuse a range.
+  // Read the index directly, because an active alarm would reject a range request.
   const kvs: KeyValue[] = [];
   mvcc.index.forRange(intervalOf(Uint8Array.of(0), Uint8Array.of(0)), ({ latest }) => {
     if (!isTombstone(latest)) kvs.push(latest);
@@ -76,7 +76,7 @@ export async function readSurvivor(
   return { revision, parts, keys: kvs.length };
 }
 
-/** Writes the file that `saveBackup` makes of a running store. @throws StoreError Corrupt, DiskError */
+/** Writes a backup, in the format of `saveBackup`, from a member's log. @throws StoreError Corrupt, DiskError */
 export async function saveSurvivor(
   location: LogLocation,
   { path, ...header }: Omit<BackupHeader, "revision"> & { readonly path: string },

@@ -2,12 +2,12 @@ import { must } from "../../base/assert.ts";
 import { compareBytes, utf8 } from "../../base/bytes.ts";
 
 /**
- * A bbolt database, written in one go: what `etcdctl snapshot save` is expected to bring home, so that etcd itself can
- * restore it. Pages of 4 KiB: two meta pages, an empty free list, then a B+ tree for each bucket, bottom up. Source: the
- * format's own description in etcd-io/bbolt (page.go, bucket.go, meta).
+ * A bucket of a bbolt database, the format that etcd restores from `etcdctl snapshot save`. The file consists of 4 KiB
+ * pages: two meta pages, an empty free list, then each bucket's B+ tree, bottom up. The format is described in
+ * etcd-io/bbolt (page.go, bucket.go, meta).
  *
- * The first page says where everything is, so all pages are laid out, from the lengths alone, before the first one is
- * made; a pair is asked for when its page is.
+ * The first page points to the root, so the layout is computed from lengths alone before any page is written. A pair's
+ * content is read only when its page is generated.
  */
 export interface BoltBucket {
   readonly name: string;
@@ -36,7 +36,7 @@ type Item =
   & { readonly key: Uint8Array }
   & ({ readonly value: Uint8Array; readonly bucket: boolean } | { readonly child: number });
 
-/** Pairs that are there already, in any order. */
+/** Sorts in-memory pairs and wraps them as {@linkcode BoltPairs}. */
 export function boltPairs(pairs: readonly (readonly [key: Uint8Array, value: Uint8Array])[]): BoltPairs {
   const sorted = pairs.toSorted(([a], [b]) => compareBytes(a, b));
   const at = (index: number) => must(sorted[index], "a pair has an index below the size");
@@ -48,7 +48,7 @@ export function boltPairs(pairs: readonly (readonly [key: Uint8Array, value: Uin
   };
 }
 
-/** The size of the file, and its bytes a page at a time; a page with one long pair is as long as that needs. Once. */
+/** Returns the file size and a single-use iterator over its pages. A page with one large pair spans overflow pages. */
 export function boltDatabase(buckets: readonly BoltBucket[]): { bytes: number; pages: Iterable<Uint8Array> } {
   let next = firstTreePage;
   const trees = buckets.toSorted((a, b) => compareBytes(utf8(a.name), utf8(b.name))).map(({ name, pairs }) => {
@@ -62,7 +62,7 @@ export function boltDatabase(buckets: readonly BoltBucket[]): { bytes: number; p
   return {
     bytes: count * boltPageBytes,
     pages: function* () {
-      // The second meta has the higher transaction id and counts; the first is what is there if it is torn.
+      // bbolt uses the meta page with the higher transaction ID, and falls back to the other if it is torn.
       yield metaPage(0, { root: root.root, count, txid: 0 });
       yield metaPage(1, { root: root.root, count, txid: 1 });
       yield emptyPage(2, pageFlag.freeList);
@@ -74,13 +74,13 @@ export function boltDatabase(buckets: readonly BoltBucket[]): { bytes: number; p
 
 /** One level of a tree: its pages, from left to right. */
 interface Level {
-  /** The first item of each page: a pair for leaves, a page of the level below otherwise; and the number of all items. */
+  /** The index of each page's first item (a pair in a leaf, a child page otherwise), followed by the item count. */
   readonly starts: number[];
-  /** The first page's number, and the one behind the last; of each page where it begins. */
+  /** The ID of each page, followed by the first unused ID. */
   readonly ids: number[];
 }
 
-/** Numbers alone for every page: a database of a gigabyte takes some megabytes here. */
+/** The layout of one B+ tree. It holds only numbers per page, so a 1 GB database needs a few megabytes. */
 class Tree {
   readonly #pairs: BoltPairs;
   /** Leaves first. */
@@ -90,11 +90,11 @@ class Tree {
   constructor(pairs: BoltPairs, firstPage: number, buckets: boolean) {
     this.#pairs = pairs;
     this.#buckets = buckets;
-    let level = packed(pairs.size, (i) => pairs.lengthOf(i), firstPage);
+    let level = packLevel(pairs.size, (i) => pairs.lengthOf(i), firstPage);
     this.#levels.push(level);
     while (level.ids.length > 2) {
       const below = this.#levels.length - 1;
-      level = packed(level.ids.length - 1, (page) => this.#firstKey(below, page).length, level.ids.at(-1) ?? 0);
+      level = packLevel(level.ids.length - 1, (page) => this.#firstKey(below, page).length, level.ids.at(-1) ?? 0);
       this.#levels.push(level);
     }
   }
@@ -103,7 +103,7 @@ class Tree {
     return this.#levels.at(-1)?.ids[0] ?? 0;
   }
 
-  /** The page behind its last. */
+  /** The first page ID after this tree. */
   get end(): number {
     return this.#levels.at(-1)?.ids.at(-1) ?? 0;
   }
@@ -135,8 +135,8 @@ class Tree {
   }
 }
 
-/** As many items a page as fit, at least one; never no page. */
-function packed(size: number, lengthOf: (item: number) => number, firstPage: number): Level {
+/** Packs items into pages, at least one item per page. An empty level gets one empty page. */
+function packLevel(size: number, lengthOf: (item: number) => number, firstPage: number): Level {
   const starts = [0];
   const ids = [firstPage];
   let bytes = headerBytes;

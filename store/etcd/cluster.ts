@@ -5,7 +5,7 @@ import { numberOf } from "./ids.ts";
 import type { Input } from "./messages.ts";
 import { type Facade, unary } from "./service.ts";
 
-/** etcdserverpb.Cluster. @param clientUrl where a member's own gateway listens; null: it has none */
+/** Implements etcdserverpb.Cluster. `clientUrl` returns the URL of a member's gateway, or null if it has none. */
 export function clusterService(
   { store, headers }: Facade,
   clientUrl: (member: ClusterMember) => string | null,

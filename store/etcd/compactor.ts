@@ -3,7 +3,7 @@ import type { Log, Timer, Timers } from "../../platform/mod.ts";
 import { type Store, StoreError, type TxnRequest } from "../types.ts";
 import { etcdLimits } from "./limits.ts";
 
-/** The key that kube-apiservers agree on: its version counts the rounds, its value is the last one's revision. */
+/** The key that coordinates kube-apiservers. Its version counts compaction rounds; its value is the last revision. */
 export const compactRevKey = "compact_rev_key";
 
 export interface CompactorParts {
@@ -15,9 +15,9 @@ export interface CompactorParts {
 }
 
 /**
- * Has an etcd that others may use as well forget what is older than one interval, as kube-apiserver does
- * (k8s.io/apiserver/pkg/storage/etcd3/compact.go): every apiserver tries each round, one wins the compare-and-swap on
- * {@linkcode compactRevKey} and compacts to the revision it saw a round before. Kube-apiservers on the same etcd take part.
+ * Periodically compacts a possibly shared etcd, cooperating with kube-apiserver's compactor
+ * (k8s.io/apiserver/pkg/storage/etcd3/compact.go). In each round, the apiserver that wins a compare-and-swap on
+ * {@linkcode compactRevKey} compacts to the revision that it saw one round earlier.
  */
 export function startCompactor({ store, timers, log, intervalMs = etcdLimits.compactionIntervalMs }: CompactorParts): {
   stop(): void;
@@ -49,7 +49,7 @@ export function startCompactor({ store, timers, log, intervalMs = etcdLimits.com
       await compact();
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      // Compacted: another program was faster. Everything else is tried again in the next round.
+      // Compacted means that another program compacted first. Other errors are retried in the next round.
       if (error.code !== "Compacted" && !stopped) log.warn("cannot compact the store", { error: String(error) });
     }
     if (!stopped) schedule();

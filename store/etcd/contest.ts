@@ -9,9 +9,9 @@ import { etcdLimits } from "./limits.ts";
 export interface Candidate {
   readonly key: Uint8Array;
   readonly lease: LeaseId;
-  /** Create revision of the key: the smaller, the earlier. */
+  /** The key's create revision, which is its position in the queue. */
   readonly revision: number;
-  /** The pair that was there already; null when this call has made it. */
+  /** The existing pair, or null if this call created the key. */
   readonly existing: KeyValue | null;
 }
 
@@ -19,7 +19,7 @@ export function prefixOf(name: Uint8Array): Uint8Array {
   return concatBytes([name, utf8("/")]);
 }
 
-/** @param lease 0n: a new one of etcd's session length, which nobody renews */
+/** Joins the queue for `name`. If `lease` is 0n, it grants one with etcd's session TTL, which is never renewed. */
 export async function joinQueue(store: Store, name: Uint8Array, lease: LeaseId, value: Uint8Array): Promise<Candidate> {
   const id = lease === 0n ? (await store.leaseGrant(etcdLimits.sessionTtlSeconds)).id : lease;
   const key = concatBytes([prefixOf(name), utf8(BigInt.asUintN(64, id).toString(16))]);
@@ -60,7 +60,7 @@ export async function waitForTurn(
   }
 }
 
-/** The oldest key under the name: who holds it; null when there is none. */
+/** Returns the current holder, which is the oldest key under `name`. `kv` is null if there is none. */
 export async function holder(store: Store, name: Uint8Array): Promise<{ kv: KeyValue | null; revision: number }> {
   const key = prefixOf(name);
   const sort = { by: "create", order: "ascend" } as const;
@@ -68,7 +68,7 @@ export async function holder(store: Store, name: Uint8Array): Promise<{ kv: KeyV
   return { kv: kvs[0] ?? null, revision };
 }
 
-/** Gives the place up, when it is still the same. */
+/** Deletes the candidate's key, unless it was recreated since `revision`. */
 export async function leaveQueue(store: Store, key: Uint8Array, revision: number): Promise<number> {
   const response = await store.txn({
     compare: [{ key, op: "=", target: "create", value: revision }],
@@ -79,14 +79,14 @@ export async function leaveQueue(store: Store, key: Uint8Array, revision: number
 }
 
 /**
- * Watches until `seen` answers true. A watch that is lost goes on where it was.
- * @throws StoreError Compacted and the like; the signal's reason
+ * Watches until `isDone` returns true for an event. A lost watch is resumed.
+ * @throws StoreError such as Compacted, or the signal's reason
  */
 export async function follow(
   store: Store,
   request: WatchRequest & { readonly startRevision: number },
   signal: AbortSignal,
-  seen: (event: StoreEvent) => boolean,
+  isDone: (event: StoreEvent) => boolean,
 ): Promise<void> {
   let startRevision = request.startRevision;
   for (;;) {
@@ -95,7 +95,7 @@ export async function follow(
     const watch = store.watch({ ...request, startRevision }, {
       onEvents(events, revision) {
         startRevision = revision + 1;
-        if (events.some(seen)) ended.resolve("seen");
+        if (events.some(isDone)) ended.resolve("seen");
       },
       onClose: (error) => ended.resolve(error),
     });

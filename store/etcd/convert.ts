@@ -12,7 +12,7 @@ import type {
 import { etcdError } from "./errors.ts";
 import { compareResults, compareTargets, type Input, type Message, sortOrder, sortTargets } from "./messages.ts";
 
-/** Requests and answers between etcd's messages and the store's. What etcd refuses by its shape is refused here. */
+/** Converts a pair to etcd's KeyValue message. */
 
 export function pairMessage(kv: KeyValue): Input<"KeyValue"> {
   return {
@@ -44,7 +44,7 @@ export function rangeRequest(message: Message<"RangeRequest">): RangeRequest {
   };
 }
 
-/** Pairs come by key anyway. Another target without an order means ascending, as in etcd. */
+/** Returns null for the default order, ascending by key. As in etcd, a target without an order sorts ascending. */
 function sortOf({ sort_order, sort_target }: Message<"RangeRequest">): RangeSort | null {
   const by = sortTargets[sort_target];
   if (by === undefined || sort_order < sortOrder.none || sort_order > sortOrder.descend) throw etcdError("invalidSort");
@@ -93,7 +93,7 @@ function compareOf(message: Message<"Compare">): Compare {
   if (message.key.length === 0) throw etcdError("emptyKey");
   const op = compareResults[message.result];
   const target = compareTargets[message.target];
-  // etcd compares by an unknown result or target as by one that never holds; no client sends one.
+  // In etcd an unknown result or target makes the comparison fail. No client sends one.
   if (op === undefined || target === undefined) throw etcdError("keyNotFound");
   const base = { key: message.key, ...endOf(message.range_end), op };
   switch (target) {
@@ -150,10 +150,10 @@ export function endOf(end: Uint8Array): { rangeEnd?: Uint8Array } {
 }
 
 function flag<K extends string>(name: K, value: boolean): { [k in K]?: true } {
-  return value ? { [name]: true } as { [k in K]?: true } : {}; // a computed key loses its type
+  return value ? { [name]: true } as { [k in K]?: true } : {}; // A computed key loses its literal type.
 }
 
-/** Zero and less mean "none", as in etcd. */
+/** Returns `{ [name]: value }` if `value` is positive. As in etcd, other values mean "unset". */
 function positive<K extends string>(name: K, value: number): { [k in K]?: number } {
   return value > 0 ? { [name]: value } as { [k in K]?: number } : {};
 }

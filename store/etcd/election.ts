@@ -6,12 +6,12 @@ import { pairMessage } from "./convert.ts";
 import { etcdCodec, type Message } from "./messages.ts";
 import { type Facade, streamError, unary } from "./service.ts";
 
-/** v3electionpb.Election. */
+/** Implements v3electionpb.Election. */
 export function electionService(facade: Facade): [path: string, method: GrpcMethod][] {
   const { store, headers } = facade;
   const path = (name: string) => `/v3electionpb.Election/${name}`;
 
-  /** Puts the leader's value. @throws GrpcError when it does not lead (any more) */
+  /** Updates the leader's value. @throws GrpcError if `leader` is not the current leader */
   async function proclaim(leader: Message<"LeaderKey">, value: Uint8Array): Promise<number> {
     const { key, rev, lease } = leader;
     const response = await store.txn({
@@ -33,7 +33,8 @@ export function electionService(facade: Facade): [path: string, method: GrpcMeth
           if (place.existing !== null && !equalBytes(place.existing.value, value)) await proclaim(leader, value);
           return { header: headers.at(await waitForTurn(store, name, place, signal)), leader };
         } catch (error) {
-          await leaveQueue(store, place.key, place.revision).catch(() => {}); // its lease will
+          // If this fails, the lease's expiry deletes the key.
+          await leaveQueue(store, place.key, place.revision).catch(() => {});
           throw error;
         }
       }),
@@ -41,7 +42,7 @@ export function electionService(facade: Facade): [path: string, method: GrpcMeth
     [
       path("Proclaim"),
       unary("ProclaimRequest", "ProclaimResponse", async ({ leader, value }) => {
-        return { header: headers.at(await proclaim(given(leader), value)) };
+        return { header: headers.at(await proclaim(requireLeaderKey(leader), value)) };
       }),
     ],
     [
@@ -55,7 +56,7 @@ export function electionService(facade: Facade): [path: string, method: GrpcMeth
     [
       path("Resign"),
       unary("ResignRequest", "ResignResponse", async ({ leader }) => {
-        const { key, rev } = given(leader);
+        const { key, rev } = requireLeaderKey(leader);
         return { header: headers.at(await leaveQueue(store, key, rev)) };
       }),
     ],
@@ -63,12 +64,12 @@ export function electionService(facade: Facade): [path: string, method: GrpcMeth
   ];
 }
 
-function given(leader: Message<"LeaderKey"> | undefined): Message<"LeaderKey"> {
+function requireLeaderKey(leader: Message<"LeaderKey"> | undefined): Message<"LeaderKey"> {
   if (leader === undefined) throw new GrpcError(grpcCode.unknown, '"leader" field must be provided');
   return leader;
 }
 
-/** Every value of every leader, in order, beginning with the one that leads now. */
+/** Streams each value of each successive leader, starting with the current one. */
 function observe(call: GrpcStream, { store, headers, log }: Facade): void {
   const send = (kv: KeyValue) =>
     call.send(etcdCodec.encode("LeaderResponse", { header: headers.at(kv.modRevision), kv: pairMessage(kv) }));

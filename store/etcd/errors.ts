@@ -3,7 +3,7 @@ import { grpcCode, GrpcError } from "../../platform/grpc/mod.ts";
 import { ProtobufError } from "../../base/protobuf.ts";
 import { StoreError, type StoreErrorCode } from "../types.ts";
 
-/** etcd's errors: code and text, to the letter, because clients compare the text (etcd's api/v3rpc/rpctypes). */
+/** etcd's error codes and exact messages (api/v3rpc/rpctypes). Clients compare the message text. */
 export const etcdErrors = {
   emptyKey: [grpcCode.invalidArgument, "etcdserver: key is not provided"],
   keyNotFound: [grpcCode.invalidArgument, "etcdserver: key not found"],
@@ -51,8 +51,8 @@ export function etcdError(name: EtcdErrorName): GrpcError {
   return new GrpcError(code, text);
 }
 
-/** The store's closed set in etcd's words. */
-const ofStore: Readonly<Record<StoreErrorCode, EtcdErrorName | null>> = {
+/** Maps store error codes to etcd errors. */
+const etcdErrorByCode: Readonly<Record<StoreErrorCode, EtcdErrorName | null>> = {
   Compacted: "compacted",
   FutureRevision: "futureRevision",
   NotLeader: "noLeader",
@@ -82,7 +82,7 @@ const ofStore: Readonly<Record<StoreErrorCode, EtcdErrorName | null>> = {
 /** Converts an error for the facade's client. An unknown error is a bug, and passes unchanged. */
 export function toEtcd(error: unknown): unknown {
   if (error instanceof StoreError) {
-    const name = ofStore[error.code];
+    const name = etcdErrorByCode[error.code];
     return name === null ? new GrpcError(grpcCode.invalidArgument, `etcdserver: ${error.message}`) : etcdError(name);
   }
   if (error instanceof ProtobufError) {
@@ -92,10 +92,10 @@ export function toEtcd(error: unknown): unknown {
 }
 
 const byText = new Map<string, StoreErrorCode>();
-for (const [code, name] of Object.entries(ofStore)) {
-  // Two of our codes share one text of etcd's; a request that timed out has its own rule below.
+for (const [code, name] of Object.entries(etcdErrorByCode)) {
+  // Skip the ambiguous codes: NotLeader shares NoLeader's message, and `fromEtcd` handles timeouts itself.
   if (name !== null && code !== "NotLeader" && code !== "Unavailable") {
-    byText.set(etcdErrors[name][1], code as StoreErrorCode); // the table's own keys
+    byText.set(etcdErrors[name][1], code as StoreErrorCode); // These are the table's keys.
   }
 }
 byText.set(etcdErrors.notLeader[1], "NotLeader");
@@ -104,7 +104,7 @@ const invalid: ReadonlySet<string> = new Set(
     .map((name) => etcdErrors[name][1]),
 );
 
-/** A real etcd's answer in the store's words. An unknown outcome is `Unavailable`. */
+/** Converts an error from a real etcd to a StoreError. An unknown outcome becomes `Unavailable`. */
 export function fromEtcd(error: unknown): StoreError {
   if (error instanceof StoreError) return error;
   if (!(error instanceof GrpcError)) {

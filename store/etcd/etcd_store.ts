@@ -44,8 +44,9 @@ export interface EtcdStoreDeps extends Pick<Platform, "clock" | "timers" | "log"
 }
 
 /**
- * A store that lives in an etcd cluster (3.4 or later). One member is talked to until it fails; what it has not looked at,
- * and every read, is asked of the next one. A write without an answer rejects with Unavailable: it may have happened.
+ * Returns a {@linkcode Store} backed by an etcd cluster (3.4 or later). It uses one member until that fails, then
+ * retries reads and unprocessed requests on the next. A write without a response rejects with Unavailable, and may have
+ * been applied.
  */
 export function connectEtcd(config: EtcdStoreConfig, deps: EtcdStoreDeps): Store {
   return new EtcdStore(config, deps);
@@ -65,7 +66,7 @@ class EtcdStore implements Store {
     this.#deps = deps;
     this.#timeoutMs = config.requestTimeoutMs ?? storeLimits.requestTimeoutMs;
     const { dialHttp2: dial, timers } = deps;
-    // etcd then refuses at once what it cannot do, and ends watches that would see nothing (WithRequireLeader).
+    // Makes a leaderless member reject requests and end watches immediately (WithRequireLeader).
     const metadata = [["hasleader", "true"]] as const;
     this.#clients = config.endpoints.map((address) =>
       new GrpcClient({ address, metadata, ...(config.tls === undefined ? {} : { tls: config.tls }) }, { dial, timers })
@@ -73,7 +74,10 @@ class EtcdStore implements Store {
     this.#watches = new EtcdWatches(
       async (answers) => {
         await this.#learnVersion();
-        return await this.#each((client, leftMs) => client.stream("/etcdserverpb.Watch/Watch", answers, leftMs), true);
+        return await this.#tryMembers(
+          (client, leftMs) => client.stream("/etcdserverpb.Watch/Watch", answers, leftMs),
+          true,
+        );
       },
       () => this.#progressIsSound,
     );
@@ -111,9 +115,9 @@ class EtcdStore implements Store {
     await this.#call("Lease/LeaseRevoke", types, { ID: id }, { repeatable: false });
   }
 
-  /** A call with a stream for one renewal: whoever renews many leases should share them. */
+  /** Renews a lease on a stream of its own, which is inefficient for callers that renew many leases. */
   leaseKeepAlive(id: LeaseId): Promise<number> {
-    return this.#each((client, leftMs) =>
+    return this.#tryMembers((client, leftMs) =>
       new Promise<number>((resolve, reject) => {
         const timer = this.#deps.timers.schedule(leftMs, () => {
           reject(new GrpcError(grpcCode.deadlineExceeded, `no answer within ${leftMs} ms`));
@@ -186,7 +190,7 @@ class EtcdStore implements Store {
     const current = answer.header?.revision ?? 0;
     return {
       hash: answer.hash,
-      // etcd 3.4 does not say at which revision.
+      // etcd 3.4 does not report the hashed revision.
       hashRevision: answer.hash_revision || revision || current,
       compactRevision: Math.max(0, answer.compact_revision),
       revision: current as Revision,
@@ -216,15 +220,15 @@ class EtcdStore implements Store {
 
   readonly #call: EtcdCall = async (method, [request, response], message, { repeatable }) => {
     const bytes = etcdCodec.encode(request, message);
-    const answer = await this.#each(
+    const answer = await this.#tryMembers(
       (client, leftMs) => client.unary(`/etcdserverpb.${method}`, bytes, leftMs),
       repeatable,
     );
     return { answer: etcdCodec.decode(response, answer), bytes: answer.length };
   };
 
-  /** Tries member after member until one answers, or one may have done what must not be done twice, or time is up. */
-  async #each<T>(attempt: (client: GrpcClient, leftMs: number) => Promise<T>, repeatable: boolean): Promise<T> {
+  /** Tries each member in turn until one responds, time runs out, or a non-repeatable request may have been applied. */
+  async #tryMembers<T>(attempt: (client: GrpcClient, leftMs: number) => Promise<T>, repeatable: boolean): Promise<T> {
     const deadlineMs = this.#deps.clock.monotonic() + this.#timeoutMs;
     for (let tried = 1;; tried++) {
       if (this.#closed) throw new StoreError("NoLeader", "Cannot use the store: it is closed");
@@ -235,17 +239,19 @@ class EtcdStore implements Store {
         return await attempt(client, Math.max(1, deadlineMs - this.#deps.clock.monotonic()));
       } catch (error) {
         const known = fromEtcd(error);
-        const elsewhere = known.code === "NoLeader" || known.code === "NotLeader" ||
+        const canRetry = known.code === "NoLeader" || known.code === "NotLeader" ||
           (repeatable && known.code === "Unavailable");
-        if (!elsewhere || this.#deps.clock.monotonic() >= deadlineMs) throw known;
+        if (!canRetry || this.#deps.clock.monotonic() >= deadlineMs) throw known;
         if (this.#current === at) this.#current = (at + 1) % this.#clients.length;
-        // Once round: give a new leader, or a member that starts, a moment.
+        // Pause after trying every member, to give an election or a starting member time.
         if (tried % this.#clients.length === 0) await this.#deps.timers.sleep(etcdLimits.memberRetryMs);
       }
     }
   }
 
-  /** Progress answers of older etcds may overtake events (etcd issue 15220): they are believed from these versions on. */
+  /**
+   * Checks whether progress notifications can be trusted. In older etcds they can overtake events (etcd issue 15220).
+   */
   async #learnVersion(): Promise<void> {
     const types = ["StatusRequest", "StatusResponse"] as const;
     const { answer } = await this.#call("Maintenance/Status", types, {}, { repeatable: true });

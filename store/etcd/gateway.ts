@@ -14,24 +14,24 @@ import { watchService } from "./watch.ts";
 
 export interface GatewayConfig {
   readonly clusterId: string;
-  /** The member this gateway stands before. */
+  /** The member that this gateway serves. */
   readonly memberId: string;
-  /** Where a member's gateway listens; null: it has none. */
+  /** Returns the URL of a member's gateway, or null if it has none. */
   readonly clientUrl: (member: ClusterMember) => string | null;
-  /** Where a snapshot lies while it is sent. */
+  /** The directory for the temporary files of a snapshot that is being sent. */
   readonly scratchDirectory: string;
 }
 
 export interface Gateway {
-  /** For an HTTP/2 server. */
+  /** The stream handler to pass to an HTTP/2 server. */
   readonly handler: StreamHandler;
   close(): void;
 }
 
 /**
- * etcd's v3 API over a store: KV, Watch, Lease, Cluster, Maintenance, Lock, Election. It holds no state but its calls', so
- * it may be ended and started at any time. Auth and RangeStream answer UNIMPLEMENTED.
- * @param stores `store` reaches whichever member serves, `own` this gateway's member alone; both stay the caller's
+ * Serves etcd's v3 API (KV, Watch, Lease, Cluster, Maintenance, Lock, Election) on top of a store. It is stateless, so
+ * it can be restarted at any time. Auth and RangeStream return UNIMPLEMENTED.
+ * @param stores `store` connects to any member, and `own` only to this gateway's. The caller closes both.
  */
 export function createGateway(
   config: GatewayConfig,

@@ -6,8 +6,8 @@ import { etcdLimits } from "./limits.ts";
 import type { Input } from "./messages.ts";
 
 /**
- * The header of every answer: which cluster and member, at which term and revision. The term, and the revision where an
- * answer brings none of its own, are the newest that this gateway has seen; it looks once a second.
+ * Builds etcd response headers. The term, and the default revision, are the newest that this gateway has seen. It polls
+ * its member's status once a second.
  */
 export class Headers {
   readonly memberId: bigint;
@@ -28,10 +28,10 @@ export class Headers {
     this.#clock = parts.clock;
     this.#timers = parts.timers;
     this.#log = parts.log;
-    void this.#look();
+    void this.#pollStatus();
   }
 
-  /** @param revision of the read or write that is answered; absent: the newest seen */
+  /** Returns a header for `revision`, which defaults to the newest revision seen. */
   at(revision?: number): Input<"ResponseHeader"> {
     if (revision !== undefined) this.#revision = Math.max(this.#revision, revision);
     return {
@@ -52,7 +52,7 @@ export class Headers {
     this.#timer?.cancel();
   }
 
-  async #look(): Promise<void> {
+  async #pollStatus(): Promise<void> {
     try {
       this.saw(await this.#own.status());
     } catch (error) {
@@ -62,6 +62,6 @@ export class Headers {
     const delayMs = this.#term === 0
       ? etcdLimits.firstStatusIntervalMs
       : alignedDelayMs(this.#clock.now(), etcdLimits.statusIntervalMs);
-    this.#timer = this.#timers.schedule(delayMs, () => void this.#look());
+    this.#timer = this.#timers.schedule(delayMs, () => void this.#pollStatus());
   }
 }

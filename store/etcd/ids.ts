@@ -1,11 +1,11 @@
 import { utf8 } from "../../base/bytes.ts";
 
-/** A number as etcd's tools print it, in 16 hex digits, and as this store names the members of a real etcd. */
+/** Formats an etcd ID as 16 hex digits, as etcd's tools do. This is also our name for a real etcd's member. */
 export function hexOf(id: bigint): string {
   return id.toString(16).padStart(16, "0");
 }
 
-/** etcd knows clusters and members by 64-bit numbers, this store by names: FNV-1a of the name; 16 hex digits are themselves. */
+/** Converts a cluster or member name to etcd's 64-bit ID. 16 hex digits are parsed; other names are hashed (FNV-1a). */
 export function numberOf(name: string): bigint {
   if (name === "") return 0n;
   if (/^[0-9a-f]{16}$/.test(name)) return BigInt(`0x${name}`);

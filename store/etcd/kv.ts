@@ -12,7 +12,7 @@ import {
 } from "./convert.ts";
 import { type Facade, unary } from "./service.ts";
 
-/** etcdserverpb.KV. RangeStream stays unimplemented: clients fall back to Range. */
+/** Implements etcdserverpb.KV, except RangeStream, for which clients fall back to Range. */
 export function kvService({ store, headers }: Facade): [path: string, method: GrpcMethod][] {
   const path = (name: string) => `/etcdserverpb.KV/${name}`;
   return [
@@ -52,7 +52,7 @@ export function kvService({ store, headers }: Facade): [path: string, method: Gr
     [
       path("Compact"),
       unary("CompactionRequest", "CompactionResponse", async (message) => {
-        // `physical` asks to wait until the memory is free: it is freed step by step, and every read sees it gone at once.
+        // `physical` is ignored: memory is freed incrementally, but reads see the compaction immediately.
         await store.compact(message.revision);
         const { revision } = await store.range({ key: new Uint8Array([0]), countOnly: true });
         return { header: headers.at(revision) };

@@ -5,7 +5,7 @@ import { etcdLimits } from "./limits.ts";
 import { etcdCodec } from "./messages.ts";
 import { type Facade, streamError, unary } from "./service.ts";
 
-/** etcdserverpb.Lease. */
+/** Implements etcdserverpb.Lease. */
 export function leaseService(facade: Facade): [path: string, method: GrpcMethod][] {
   const { store, headers } = facade;
   const path = (name: string) => `/etcdserverpb.Lease/${name}`;
@@ -49,7 +49,7 @@ export function leaseService(facade: Facade): [path: string, method: GrpcMethod]
   ];
 }
 
-/** One answer for each request, in order. A lease that is gone answers a TTL of 0, which is no error. */
+/** Sends one response per request, in order. An expired lease gets a TTL of 0 rather than an error. */
 function keepAlive(call: GrpcStream, { store, headers, log }: Facade): void {
   const waiting: bigint[] = [];
   let working = false;
@@ -59,7 +59,7 @@ function keepAlive(call: GrpcStream, { store, headers, log }: Facade): void {
     working = true;
     try {
       for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) {
-        const header = headers.at(); // before the renewal: see etcd's own note on revisions
+        const header = headers.at(); // As in etcd, take the header's revision before the renewal.
         const TTL = await store.leaseKeepAlive(id).catch((error) => {
           if (error instanceof StoreError && error.code === "LeaseNotFound") return 0;
           throw error;

@@ -2,37 +2,35 @@
 export const etcdLimits = {
   /** Watches of one Watch call. */
   watchesPerStreamMax: 10_000,
-  /** A watch whose answers pile up beyond this is stopped, and goes on from history when the client has read. */
+  /** A watch is paused when its unsent responses exceed this, and resumes from history once the client catches up. */
   streamCongestedBytes: 4 * 1024 ** 2,
-  /** `fragment`: a watch's answer over this is cut in parts (etcd's request size and its overhead). */
+  /** With `fragment` set, larger watch responses are split. This is etcd's request limit plus overhead. */
   fragmentBytes: 2 * 1024 ** 2,
-  /** A watch that lost its member is tried again after this. */
+  /** The delay before a watch that lost its member is retried. */
   watchRetryMs: 50,
-  /**
-   * A client that requires a leader is told of its loss after this time: etcd's three election timeouts of a second.
-   */
+  /** A client that requires a leader gets an error after this long without one: three etcd election timeouts. */
   leaderlessMs: 3_000,
-  /** Keep-alives of one stream that wait for their answer. */
+  /** The most pending keep-alive requests per stream. */
   keepAlivesWaitingMax: 1_024,
-  /** How old the term and the revision in a header without a read of its own may be. */
+  /** How often the term and default revision of response headers are refreshed. */
   statusIntervalMs: 1_000,
-  /** While no term is known: there is no leader yet. */
+  /** The refresh interval until the first term is known. */
   firstStatusIntervalMs: 50,
   leaseTtlSecondsMax: 9_000_000_000,
-  /** Shorter ones get this: etcd's one and a half election timeouts of a second, rounded up. */
+  /** Shorter TTLs are raised to this: 1.5 times etcd's election timeout, rounded up. */
   leaseTtlSecondsMin: 2,
-  /** A lock or an election without a lease of its own (etcd's session). */
+  /** The lease TTL for a lock or election request that has no lease, as in etcd's sessions. */
   sessionTtlSeconds: 60,
-  /** Bytes of one message of a snapshot, and of all that are made before others have their turn. */
+  /** The size of one snapshot message, and the bytes generated before yielding to the event loop. */
   snapshotBlobBytes: 32 * 1024,
   snapshotTurnBytes: 256 * 1024,
-  /** A compaction may overtake the reading of the store; then it begins again. */
+  /** A snapshot restarts if its revision is compacted meanwhile, up to this many attempts. */
   snapshotAttempts: 3,
-  /** Snapshots of one gateway at once. */
+  /** The most concurrent snapshots per gateway. */
   snapshotsMax: 2,
-  /** A real etcd: after every member was tried, a pause. */
+  /** The pause after every member of a real etcd has been tried. */
   memberRetryMs: 50,
-  /** Between two rounds of those who compact it; kube-apiserver's default. */
+  /** The compaction interval for a real etcd, which is kube-apiserver's default. */
   compactionIntervalMs: 300_000,
 } as const;
 

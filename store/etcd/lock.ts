@@ -3,7 +3,7 @@ import { grpcCode, GrpcError, type GrpcMethod } from "../../platform/grpc/mod.ts
 import { joinQueue, leaveQueue, waitForTurn } from "./contest.ts";
 import { type Facade, unary } from "./service.ts";
 
-/** v3lockpb.Lock: a lock that lives as long as a lease. */
+/** Implements v3lockpb.Lock, a lock that is held while its lease lives. */
 export function lockService({ store, headers }: Facade): [path: string, method: GrpcMethod][] {
   return [
     [
@@ -13,7 +13,8 @@ export function lockService({ store, headers }: Facade): [path: string, method: 
         try {
           await waitForTurn(store, name, place, signal);
         } catch (error) {
-          await leaveQueue(store, place.key, place.revision).catch(() => {}); // its lease will
+          // If this fails, the lease's expiry deletes the key.
+          await leaveQueue(store, place.key, place.revision).catch(() => {});
           throw error;
         }
         const { kvs, revision } = await store.range({ key: place.key });

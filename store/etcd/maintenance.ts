@@ -6,7 +6,7 @@ import { announcedStorageVersion, announcedVersion } from "./limits.ts";
 import { alarmAction, alarmType, type Input } from "./messages.ts";
 import { type Facade, unary } from "./service.ts";
 
-/** etcdserverpb.Maintenance but for Snapshot. Everything here is about the member behind this endpoint. */
+/** Implements etcdserverpb.Maintenance, except Snapshot, for the member behind this gateway. */
 export function maintenanceService({ store, own, headers }: Facade): [path: string, method: GrpcMethod][] {
   const path = (name: string) => `/etcdserverpb.Maintenance/${name}`;
   async function nameOf(id: bigint): Promise<string | undefined> {
@@ -25,7 +25,7 @@ export function maintenanceService({ store, own, headers }: Facade): [path: stri
           storageVersion: announcedStorageVersion,
           dbSize: status.allocatedBytes,
           dbSizeInUse: status.databaseBytes,
-          dbSizeQuota: status.quotaBytes ?? -1, // as etcd says of a quota that is off
+          dbSizeQuota: status.quotaBytes ?? -1, // etcd reports a disabled quota as -1.
           leader: numberOf(status.leaderId),
           raftIndex: status.commitIndex,
           raftAppliedIndex: status.appliedIndex,
@@ -49,7 +49,7 @@ export function maintenanceService({ store, own, headers }: Facade): [path: stri
       path("HashKV"),
       unary("HashKVRequest", "HashKVResponse", async (request) => {
         const { hash, hashRevision, compactRevision, revision } = await own.hashKv(request.revision);
-        // etcd says -1 while nothing was compacted.
+        // etcd reports -1 until the first compaction.
         const compact_revision = compactRevision === 0 ? -1 : compactRevision;
         return { header: headers.at(revision), hash, compact_revision, hash_revision: hashRevision };
       }),
@@ -66,7 +66,7 @@ export function maintenanceService({ store, own, headers }: Facade): [path: stri
         }
         const kind = kindOf(alarm);
         if (kind === null) return { header: headers.at() };
-        // As etcd, for any number: clients send 0 by default, and an alarm outlives its member.
+        // Like etcd, accept any member ID: clients send 0 by default, and an alarm can outlive its member.
         const raised = (await store.alarm({ action: "list" })).find((each) => numberOf(each.memberId) === memberID);
         const memberId = raised?.memberId ?? await nameOf(memberID) ?? hexOf(memberID);
         const verb = action === alarmAction.activate ? "activate" : "disarm";

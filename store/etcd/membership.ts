@@ -2,7 +2,7 @@ import type { ClusterMember, Membership } from "../types.ts";
 import { hexOf } from "./ids.ts";
 import type { EtcdCall, Message } from "./messages.ts";
 
-/** Changing the members of a real etcd: their ids are etcd's, in 16 hex digits. */
+/** Manages the members of a real etcd. Their IDs are etcd's, as 16 hex digits. */
 export function etcdMembership(call: EtcdCall): Membership {
   const write = { repeatable: false };
   return {
