@@ -1,7 +1,6 @@
 /** `cluster backup schedule` and `cluster backup list`. */
-import { backupDirectory, scheduledBackups } from "../cluster/operations/backup/mod.ts";
 import { failedError, usageError } from "../cluster/system/mod.ts";
-import { liveControl } from "../cluster/operations/control/mod.ts";
+import { backupDirectory, liveControl, scheduledBackups } from "../cluster/operations/control/mod.ts";
 import { changeSettings } from "../cluster/operations/machines/mod.ts";
 import type { BackupSchedule, ClusterSpec } from "../cluster/model/mod.ts";
 import { megabytes, ok, print, progress, table } from "./output.ts";

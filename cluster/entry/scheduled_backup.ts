@@ -1,7 +1,7 @@
 /** Saves one scheduled backup, and then removes the oldest. argv: the cluster's name. */
 import { errorMessage } from "../../base/errors.ts";
 import { saveCluster } from "../operations/backup/save.ts";
-import { backupDirectory, prune, removeDrafts, scheduledPath } from "../operations/backup/schedule.ts";
+import { backupDirectory, prune, removeDrafts, scheduledPath } from "../operations/control/backup_schedule.ts";
 import { toolPlatform } from "../host/access/tool_platform.ts";
 import { requireSpec } from "../directory/spec_file.ts";
 

@@ -120,7 +120,11 @@ async function renewalOf({ joined }: ClusterSpec): Promise<typeof renewCertifica
 }
 
 const backups = new AbortController();
-void (await import("../operations/backup/schedule.ts")).runBackupSchedule(readOwnSpec, backups.signal, platform);
+void (await import("../operations/control/backup_schedule.ts")).runBackupSchedule(
+  readOwnSpec,
+  backups.signal,
+  platform,
+);
 
 forgetStart(platform.timers, { othersStartMs: clientsStartMs(processesOf(spec)) });
 keepWritingCounts(platform);

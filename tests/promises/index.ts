@@ -23,7 +23,7 @@ export const promises: Readonly<Record<string, string>> = {
     if that fails, only what it has restored => tests/long/backup_test.ts => a restore whose cluster does not start goes back
     a cluster that the backup was not taken of, without --replace => tests/long/backup_test.ts => is replaced only with --replace
     any other file of that name => cluster/operations/backup/save_test.ts => refuses another file
-    other files in their directory => cluster/operations/backup/schedule_test.ts => removes only this cluster's oldest
+    other files in their directory => cluster/operations/control/backup_schedule_test.ts => removes only this cluster's oldest
     any other unit => tests/long/promises_test.ts => service uninstall leaves a unit
     every cluster that kind create cluster did not make => tests/long/kind_test.ts => and no other
     every other cluster, whatever its name => cluster/directory/federation_names_test.ts => a cluster is a federation's only if
@@ -76,7 +76,7 @@ export const promises: Readonly<Record<string, string>> = {
     does without a virtual IP => cluster/operations/backup/adapt_test.ts => keeps the virtual IP unless
     removes none of the backups already there => cluster/operations/backup/adapt_test.ts => keeps the backup schedule in force
     There is no schedule until you set one => tests/long/promises_test.ts => no backup schedule until one is set
-    A file that you rename stays => cluster/operations/backup/schedule_test.ts => removes only this cluster's oldest
+    A file that you rename stays => cluster/operations/control/backup_schedule_test.ts => removes only this cluster's oldest
     down keeps the directory => tests/long/promises_test.ts => keeps images and scheduled backups
     Every earlier watch gets 410 => tests/long/snapshot_test.ts => old revisions answer 410
     also one that an earlier restore of the same file served => tests/long/snapshot_test.ts => a second restore reuses no revision

@@ -25,7 +25,7 @@ import {
   whyNotHoldable,
 } from "../../host/network/mod.ts";
 import { clusterNames, readSpec } from "../../directory/mod.ts";
-import { backupDirectory, scheduledBackups } from "./schedule.ts";
+import { backupDirectory, scheduledBackups } from "../control/mod.ts";
 
 export interface Destination {
   readonly name: string;

@@ -5,4 +5,3 @@ export { contentOf, pack, walk } from "./pack.ts";
 export { restoreCluster, type RestoreOptions, waitForPods } from "./restore.ts";
 export { completeVolumes, readRestoredStore, type RestoredStore, seedMembers } from "./restored_store.ts";
 export { requireOutsideCluster, saveCluster } from "./save.ts";
-export { backupDirectory, backupProblem, scheduledBackups } from "./schedule.ts";

@@ -1,4 +1,5 @@
 /** Finding, asking, starting and stopping a cluster's processes, and removing what they leave. */
+export { backupDirectory, backupProblem, scheduledBackups } from "./backup_schedule.ts";
 export { claimDirectory, removeTree } from "./claim.ts";
 export { readProcessTable } from "./cleanup.ts";
 export {

@@ -11,7 +11,7 @@ import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
 import type { ClockStep, Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
-import { runningClustersOf, type SupervisorStatus } from "../control/mod.ts";
+import { backupProblem, runningClustersOf, type SupervisorStatus } from "../control/mod.ts";
 import { addressProblem } from "../machines/mod.ts";
 import { type ClusterSpec, hasOtherMachines, isWorkerOnly, topologyOf, workersOf } from "../../model/mod.ts";
 import { invalidCertificate } from "../../host/pki/mod.ts";
@@ -61,8 +61,7 @@ export async function hostProblems(
       found.push(...problems ?? [found.every((each) => each === null) ? await serverProblem(spec, platform) : null]);
     }
     if (spec.backupSchedule && !isWorkerOnly(spec)) {
-      // The backup package is large, and most clusters have no schedule.
-      const problem = await (await import("../backup/mod.ts")).backupProblem(spec);
+      const problem = await backupProblem(spec);
       found.push(problem && { check: "backups", ...problem });
     }
   }

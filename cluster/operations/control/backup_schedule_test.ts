@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { backupDirectory, isDue, prune, removeDrafts, scheduledBackups, scheduledPath } from "./schedule.ts";
+import { backupDirectory, isDue, prune, removeDrafts, scheduledBackups, scheduledPath } from "./backup_schedule.ts";
 
 const hour = 3_600_000;
 
