@@ -3,7 +3,7 @@ import type { Dockerfile } from "./dockerfile/types.ts";
 import { expand, WordError } from "./dockerfile/words.ts";
 import { BuildError } from "./errors.ts";
 
-/** Known in every build, without an ARG before the first FROM. */
+/** The build arguments that are predefined, so they need no ARG before the first FROM. */
 export const automaticArgs: ReadonlySet<string> = new Set(["TARGET", "BUILD"].flatMap((side) => {
   return ["PLATFORM", "OS", "ARCH", "VARIANT"].map((what) => side + what);
 }));
@@ -17,7 +17,7 @@ export function platformArgs({ os, architecture }: HostPlatform): [string, strin
   ]);
 }
 
-/** `ARG` before the first `FROM`, with their values. */
+/** Evaluates the `ARG` instructions before the first `FROM`. Values in `given` override the defaults. */
 export function globalArgsOf({ args, escape }: Dockerfile, given: ReadonlyMap<string, string>): Map<string, string> {
   const values = new Map<string, string>();
   for (const { name, value, line } of args) {
@@ -44,7 +44,7 @@ export function expandAt(
   }
 }
 
-/** As reproducible builds say it: https://reproducible-builds.org/specs/source-date-epoch/ */
+/** Parses SOURCE_DATE_EPOCH (null if unset): https://reproducible-builds.org/specs/source-date-epoch/ */
 export function latestOf(args: ReadonlyMap<string, string>): number | null {
   const text = args.get("SOURCE_DATE_EPOCH");
   if (text === undefined || text === "") return null;

@@ -20,7 +20,7 @@ import { type BuildContext, proxyArgs, StageState } from "./stage.ts";
 import { openStepCache } from "./steps.ts";
 
 export interface BuildRequest {
-  /** Absolute: what COPY sees. */
+  /** The absolute path of the build context. */
   readonly directory: string;
   readonly dockerfile: string;
   /** The content of .dockerignore, or "". */
@@ -28,12 +28,12 @@ export interface BuildRequest {
   /** The names that the built image gets. */
   readonly names: readonly string[];
   readonly args: ReadonlyMap<string, string>;
-  /** A stage's name or number; "": the last one. */
+  /** The name or index of the stage to build; "" means the last stage. */
   readonly target: string;
   readonly noCache: boolean;
-  /** For `RUN --mount=type=secret`, by id. */
+  /** The secrets for `RUN --mount=type=secret`, by id. */
   readonly secrets?: ReadonlyMap<string, Uint8Array>;
-  /** `linux/amd64`: it must be this machine's. */
+  /** The target platform, such as `linux/amd64`. It must match the host's. */
   readonly platform?: string;
   readonly signal?: AbortSignal;
 }
@@ -45,12 +45,12 @@ export interface BuildParts {
   readonly platform: HostPlatform;
   /** The build's own working directory, beside the images. */
   readonly directory: string;
-  /** Null: no container can run here, and no RUN. */
+  /** Null if this host cannot run containers, in which case RUN fails. */
   readonly machine: Omit<BuildHost, "onOutput" | "directory" | "disk"> | null;
   readonly report: BuildReport;
 }
 
-/** Hears how a build goes. */
+/** Receives the progress of a build. */
 export interface BuildReport {
   step(step: { readonly number: number; readonly total: number; readonly text: string }): void;
   /** Reports how the last step was completed. */
@@ -59,7 +59,7 @@ export interface BuildReport {
   note(text: string): void;
 }
 
-/** Makes an image as a Dockerfile says. @throws {BuildError | ImageError} */
+/** Builds an image from a Dockerfile. @throws {BuildError | ImageError} */
 export async function buildImage(parts: BuildParts, request: BuildRequest): Promise<StoredImage> {
   const dockerfile = parseDockerfile(request.dockerfile);
   const names = request.names.map((name) => {
@@ -105,8 +105,8 @@ class Build {
   readonly #buildContext: BuildContext;
   readonly #context: SourceFiles;
   readonly #done = new Map<Stage, StageState>();
-  /** Declared so far, wherever. */
-  readonly #declared: Set<string>;
+  /** The names of all build arguments declared so far, in any stage. */
+  readonly #declaredArgs: Set<string>;
   /** Numbers the steps for the progress report. */
   #number = 0;
   #total = 0;
@@ -125,7 +125,7 @@ class Build {
     this.#context = context;
     const { args, stages } = dockerfile;
     const all = [...args, ...stages.flatMap(({ instructions }) => instructions.flatMap(argsIn))];
-    this.#declared = new Set([...all.map(({ name }) => name), ...proxyArgs, "SOURCE_DATE_EPOCH"]);
+    this.#declaredArgs = new Set([...all.map(({ name }) => name), ...proxyArgs, "SOURCE_DATE_EPOCH"]);
   }
 
   async run(names: readonly string[]): Promise<StoredImage> {
@@ -135,28 +135,28 @@ class Build {
     for (const { instructions } of needed) this.#total += 1 + instructions.length;
     for (const stage of this.#dockerfile.stages) if (needed.has(stage)) await this.#planOfStage(stage, target);
     for (const name of this.#request.args.keys()) {
-      if (this.#declared.has(name)) continue;
+      if (this.#declaredArgs.has(name)) continue;
       this.#parts.report.note(`--build-arg ${name}: there is no ARG ${name} in the Dockerfile`);
     }
     return await this.#buildContext.parts.finish(await this.#planOfStage(target, target), names);
   }
 
-  /** @param target its image is made by whoever asks, with its names */
+  /** Builds a stage once and returns its plan. @param target the stage whose image the caller creates and tags */
   async #planOfStage(stage: Stage, target: Stage | null): Promise<ImagePlan> {
     const done = this.#done.get(stage);
     if (done !== undefined) return done.plan;
     const { state, triggers } = await this.#begin(stage);
-    let isWhole = false;
+    let isComplete = false;
     try {
       for (const instruction of [...triggers, ...stage.instructions]) {
         this.#request.signal?.throwIfAborted();
         this.#step(instruction.text);
-        this.#parts.report.done(await this.#carryOut(stage, state, instruction));
+        this.#parts.report.done(await this.#execute(stage, state, instruction));
       }
-      isWhole = true;
+      isComplete = true;
     } finally {
-      // Also what a step that failed was based on: images hold their layers, and the next build goes on from there.
-      if (!(isWhole && stage === target) && state.plan.layers.length > 0) {
+      // Save intermediate and failed stages as untagged images, so that the next build can reuse their layers.
+      if (!(isComplete && stage === target) && state.plan.layers.length > 0) {
         await this.#buildContext.parts.finish(state.plan, []);
       }
     }
@@ -177,7 +177,7 @@ class Build {
     throw new BuildError(0, `there is no stage ${target}: --target takes one of ${names.join(", ")}`);
   }
 
-  /** @param before stages see those above them */
+  /** Finds a stage by name or index. @param before only stages with a lower index are visible */
   #stageNamed(name: string, before: number): Stage | undefined {
     const stages = this.#dockerfile.stages.slice(0, before);
     return stages.find((stage) => stage.name !== "" && stage.name === name.toLowerCase()) ??
@@ -222,10 +222,10 @@ class Build {
     const { document, layers } = await this.#planNamed(from, stage, line);
     this.#parts.report.done("cached");
     const { OnBuild, ...config } = isRecord(document.config) ? document.config : emptyConfig;
-    // They are this stage's now, and nobody's after it.
+    // ONBUILD triggers run in this stage and are not inherited by later ones.
     const triggers = texts(OnBuild).map((trigger) => parseTrigger(trigger, line));
     this.#total += triggers.length;
-    for (const { name } of triggers.flatMap(argsIn)) this.#declared.add(name);
+    for (const { name } of triggers.flatMap(argsIn)) this.#declaredArgs.add(name);
     const base = this.#stageNamed(from, this.#dockerfile.stages.indexOf(stage));
     const args = base === undefined ? undefined : this.#done.get(base)?.args;
     return { state: new StageState(this.#buildContext, { document: { ...document, config }, layers }, args), triggers };
@@ -262,7 +262,7 @@ class Build {
     }
   }
 
-  async #carryOut(stage: Stage, state: StageState, instruction: Instruction): Promise<"cached" | "made"> {
+  async #execute(stage: Stage, state: StageState, instruction: Instruction): Promise<"cached" | "made"> {
     const { machine, report, disk, directory } = this.#parts;
     const filesOf = async (from: string) =>
       from === "" ? this.#context : await this.#filesOf(stage, from, instruction.line);

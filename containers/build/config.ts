@@ -3,7 +3,7 @@ import { BuildError } from "./errors.ts";
 import { cleaned } from "./files/source.ts";
 import type { Command, Instruction } from "./dockerfile/types.ts";
 
-/** `config` of an image's configuration, with what is in it that nobody here knows. */
+/** The `config` section of an image's configuration, including unknown fields. */
 export type RunConfig = Readonly<Record<string, unknown>>;
 
 /** The configuration of an image that is built `FROM scratch`, as Docker makes it. */
@@ -33,15 +33,15 @@ export function argvOf(config: RunConfig, command: Command): string[] {
   return [...(shell.length === 0 ? usualShell : shell), command.text];
 }
 
-/** From where a program stands. */
+/** Resolves `path` against the working directory `from`. */
 export function absolute(path: string, from: string): string {
   return `/${cleaned(path.startsWith("/") ? path : `${from}/${path}`).join("/")}`;
 }
 
 interface Context {
-  /** Puts values in the place of variables. */
+  /** Expands the variables in a word. */
   readonly expand: (word: string) => string;
-  /** The stage has had a CMD of its own: that stays when its ENTRYPOINT comes. */
+  /** Whether this stage set CMD itself. ENTRYPOINT resets only an inherited CMD. */
   readonly hasOwnCommand: boolean;
 }
 
@@ -57,7 +57,7 @@ export function changeConfig(config: RunConfig, instruction: Instruction, contex
       return { ...config, Env: [...values].map(([name, value]) => `${name}=${value}`) };
     }
     case "label":
-      return { ...config, Labels: added(config.Labels, instruction.pairs.map((pair) => pair.map(expand))) };
+      return { ...config, Labels: mergeSorted(config.Labels, instruction.pairs.map((pair) => pair.map(expand))) };
     case "workdir":
       return { ...config, WorkingDir: absolute(expand(instruction.value), workingDirectoryOf(config)) };
     case "user":
@@ -77,14 +77,14 @@ export function changeConfig(config: RunConfig, instruction: Instruction, contex
       const ports = instruction.words.flatMap((word) => expand(word).split(/\s+/)).filter((port) => port !== "");
       return {
         ...config,
-        ExposedPorts: added(
+        ExposedPorts: mergeSorted(
           config.ExposedPorts,
           ports.flatMap((port) => portsIn(port, instruction.line)).map((port) => [port, {}]),
         ),
       };
     }
     case "volume":
-      return { ...config, Volumes: added(config.Volumes, instruction.words.map((word) => [expand(word), {}])) };
+      return { ...config, Volumes: mergeSorted(config.Volumes, instruction.words.map((word) => [expand(word), {}])) };
     case "healthcheck":
       return { ...config, Healthcheck: { Test: instruction.check.test, ...instruction.check.numbers } };
     case "onbuild":
@@ -94,14 +94,14 @@ export function changeConfig(config: RunConfig, instruction: Instruction, contex
   }
 }
 
-/** Sorted, so that the same says the same. */
-function added(before: unknown, pairs: readonly (readonly unknown[])[]): Record<string, unknown> {
+/** Merges `pairs` into a record. Keys are sorted so that equal contents serialize identically. */
+function mergeSorted(before: unknown, pairs: readonly (readonly unknown[])[]): Record<string, unknown> {
   const all = new Map<string, unknown>(isRecord(before) ? Object.entries(before) : []);
   for (const [name, value] of pairs) all.set(String(name), value);
   return Object.fromEntries([...all].sort(([a], [b]) => a < b ? -1 : 1));
 }
 
-/** As docker: a range is written out, and the host's part of `8080:80` is ignored. */
+/** Parses an EXPOSE port as Docker does: ranges are expanded, and the host port in `8080:80` is ignored. */
 function portsIn(text: string, line: number): string[] {
   const [, first = "", last = first, protocol = "tcp"] = /^(?:\S*:)?(\d{1,5})(?:-(\d{1,5}))?(?:\/(\w+))?$/.exec(text) ??
     [];

@@ -24,7 +24,7 @@ interface Archive {
   readonly path: string;
 }
 
-/** COPY and ADD. @param files what `--from` names, or the directory that is built */
+/** Executes COPY or ADD. @param files the files of the `--from` stage or image, or else the build context */
 export async function copyStep(
   buildContext: BuildContext,
   stage: StageState,
@@ -38,7 +38,7 @@ export async function copyStep(
     const plan = planOf(stage, instruction);
     const found = sourcesIn(stage, instruction, files);
     const remote = await remoteFilesOf(buildContext, stage, instruction, signal);
-    const local = await sorted(archives, found, unpack ?? kind === "add");
+    const local = await partitionSources(archives, found, unpack ?? kind === "add");
     if (found.length + remote.length === 0) return await stage.step(text, ["nothing"], () => Promise.resolve(null));
     const isDirectory = plan.target.endsWith("/") || resolve(plan.below, plan.target)?.entry?.kind === "directory";
     if (found.length + remote.length > 1 && !isDirectory) {
@@ -55,7 +55,11 @@ export async function copyStep(
     ];
     const key = ["copy", kind, local.packed.length, digestOf(hash), ...fetched];
     return await stage.step(text, key, async () => {
-      const added = await sorted(archives, await Promise.all(remote.map((file) => file.open())), unpack ?? false);
+      const added = await partitionSources(
+        archives,
+        await Promise.all(remote.map((file) => file.open())),
+        unpack ?? false,
+      );
       const target = resolve(plan.below, plan.target)?.path ?? "";
       const pieces = async function* () {
         for (const { files, path } of [...local.packed, ...added.packed]) {
@@ -75,7 +79,7 @@ export async function copyStep(
 }
 
 /** Separates the sources into archives that are unpacked and files that are copied as they are. */
-async function sorted(
+async function partitionSources(
   archives: BuildContext["archives"],
   sources: readonly CopySource[],
   unpack: boolean,

@@ -1,7 +1,7 @@
-/** Something in a Dockerfile, or in what it asks for, that its author can change. */
+/** A build failure that the Dockerfile's author can fix. */
 export class BuildError extends Error {
   override readonly name = "BuildError";
-  /** Where the instruction begins, counted from 1; 0: no line is to blame. */
+  /** The 1-based line of the failing instruction, or 0 if the error has no line. */
   readonly line: number;
   constructor(line: number, message: string, options?: ErrorOptions) {
     super(line === 0 ? message : `line ${line}: ${message}`, options);

@@ -7,23 +7,23 @@ export const maxDockerfileLength = 1024 * 1024;
  */
 export const maxWordLength = 128 * 1024;
 
-/** In `${A#pattern}` and the like: matching costs its length times the value's. */
+/** The longest pattern in `${A#pattern}` and similar. Matching costs pattern length times value length. */
 export const maxPatternLength = 1024;
 
-/** `${A:-${B:-...}}` within each other. */
+/** The maximum nesting depth of `${A:-${B:-...}}`. */
 export const maxNesting = 50;
 
 /** The limit on a stage's instructions, and on the number of stages. */
 export const maxInstructions = 10_000;
 
-/** Links that lead to each other on the way to a file: as many as the kernel follows. */
+/** The maximum number of symlinks followed in one path, the same as the kernel's limit. */
 export const maxLinks = 40;
 
-/** Steps whose results are remembered, the last used ones. */
+/** The capacity of the LRU cache of step results. */
 export const maxCachedSteps = 2_000;
 
-/** Read, hashed and written at once. */
+/** The chunk size for reading, hashing and writing files. */
 export const pieceBytes = 1024 * 1024;
 
-/** Between two looks at what a program has written. */
+/** The interval at which a RUN command's output is polled. */
 export const outputDelayMs = 40;

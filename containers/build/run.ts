@@ -20,7 +20,7 @@ export interface CommandParts {
   readonly timers: Timers;
   readonly launcher: Launcher;
   readonly processor: "x86_64" | "aarch64";
-  /** Gets what the command writes, as it comes. */
+  /** Called with each chunk of the command's output. */
   readonly onOutput: (bytes: Uint8Array) => void;
 }
 
@@ -31,9 +31,9 @@ export interface CommandSpec {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
-  /** As an image names it. */
+  /** The user, in the format of an image's USER. */
   readonly user: string;
-  /** The uppermost first, not empty. */
+  /** At least one layer, uppermost first. */
   readonly layers: readonly { readonly directory: string; readonly tree: FileTree }[];
   readonly mounts: readonly {
     readonly source: string;
@@ -41,14 +41,14 @@ export interface CommandSpec {
     readonly isFile: boolean;
     readonly readOnly?: boolean;
   }[];
-  /** Without the machine's network. */
+  /** Whether to isolate the command from the host network. */
   readonly isAlone: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
 const hostname = "build";
 
-/** Files of the machine that a command needs to find its way. Copies: it may write to them. */
+/** Returns mounts for /etc/hostname, /etc/hosts and /etc/resolv.conf. They are copies, so writes are harmless. */
 async function hostFiles({ disk }: CommandParts, directory: string): Promise<MountSpec[]> {
   const texts = { "hostname": `${hostname}\n`, "hosts": await textAt(disk, "/etc/hosts"), "resolv.conf": "" };
   texts.hosts = `${texts.hosts || "127.0.0.1 localhost\n"}${
@@ -74,8 +74,8 @@ function mountOf(mount: CommandSpec["mounts"][number]): MountSpec {
 }
 
 /**
- * Runs a command in a container of its own, as docker's would be but for the network, which is the machine's. What it has
- * written is in `upper/` of its directory. @return its exit code
+ * Runs a command in a new container like Docker's, except that it uses the host network. Its changes end up in `upper/`
+ * under `spec.directory`. @return the exit code
  */
 export async function runCommand(parts: CommandParts, spec: CommandSpec): Promise<number> {
   const { disk, launcher, processor } = parts;
@@ -136,7 +136,7 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
     const kill = () => void launcher.signal([pid], "SIGKILL");
     signal?.addEventListener("abort", kill, { once: true });
     if (signal?.aborted) kill();
-    await passOutput(parts, directory, ended);
+    await forwardOutput(parts, directory, ended);
     signal?.removeEventListener("abort", kill);
     signal?.throwIfAborted();
     return (await launcher.state(directory)).exitCode ?? 137;
@@ -152,7 +152,7 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
   }
 }
 
-/** For the allow-list of devices. Null when rootless: no device node can be created then. */
+/** Creates a cgroup for the device allow-list. Returns null when rootless, where mknod is impossible anyway. */
 async function cgroupFor({ disk, timers, launcher }: CommandParts, sandboxPid: number) {
   if (!(await readHostInfo(disk)).isHostRoot) return null;
   const cgroups = await openCgroups({ disk, timers, signal: (pids, name) => launcher.signal(pids, name) });
@@ -169,8 +169,8 @@ function userOf({ user, layers, line }: CommandSpec) {
   }
 }
 
-/** The container's shim writes to files, which are read as they grow. */
-async function passOutput({ disk, timers, onOutput }: CommandParts, directory: string, ended: Promise<void>) {
+/** Tails the stdout and stderr files that the container's shim writes, until the command exits. */
+async function forwardOutput({ disk, timers, onOutput }: CommandParts, directory: string, ended: Promise<void>) {
   const streams = await Promise.all(["stdout", "stderr"].map((name) => disk.open(`${directory}/${name}`, {})));
   const read = [0, 0];
   const passAll = async () => {

@@ -14,14 +14,14 @@ import { encodeItems, hashItems, itemOf, type LayerItem } from "./layers/item.ts
 import type { CommandSpec } from "./run.ts";
 import type { BuildContext, StageState } from "./stage.ts";
 
-/** One `RUN --mount`, with its variables replaced. Nothing is on the disk before `create`. */
+/** One `RUN --mount` with its variables expanded. Nothing is written to disk until `create` is called. */
 export interface PreparedMount {
   /** The mount's contribution to the step's cache key. It never includes a secret's content. */
   readonly key: unknown;
   readonly env?: Readonly<Record<string, string>>;
   /** The name of a lock that the command must hold. */
   readonly lock?: string;
-  /** @param scratch a path that is this mount's own, and is removed after the command */
+  /** Creates the mount's source. @param scratch a path for this mount only, removed after the command */
   create?(scratch: string): Promise<CommandSpec["mounts"][number]>;
 }
 
@@ -59,7 +59,7 @@ export async function prepareMount({ kind, options }: RunMount, context: MountCo
   }
 }
 
-/** A copy is mounted: it honours .dockerignore, flattens a stage's layers, and takes the writes of `rw` away with it. */
+/** Mounts a copy, which honours .dockerignore, flattens a stage's layers, and discards writes made with `rw`. */
 function bindMount(
   values: Options,
   files: SourceFiles,
@@ -98,7 +98,7 @@ function bindMount(
         writer.abandon();
         tree.close();
       }
-      if (!isFile) await disk.mkdir(`${scratch}/source`); // of a stage without any file
+      if (!isFile) await disk.mkdir(`${scratch}/source`); // The stage may have no files.
       return { ...mount, source: `${scratch}/source` };
     },
   };
@@ -170,12 +170,12 @@ class Options {
     this.#context = context;
   }
 
-  /** "" when it is absent. */
+  /** Returns an option's expanded value, or "" if it is absent. */
   text(name: string): string {
     return this.#context.stage.expand(this.#given[name] ?? "", this.#context.line);
   }
 
-  /** Undefined when it is absent; without a value it is true. */
+  /** Returns a boolean option, or undefined if it is absent. An option without a value is true. */
   flag(name: string): boolean | undefined {
     if (this.#given[name] === undefined) return undefined;
     const value = this.text(name).toLowerCase();
@@ -187,7 +187,7 @@ class Options {
     return this.flag("ro") ?? !(this.flag("rw") ?? !byDefault);
   }
 
-  /** Absolute; a relative one is below the working directory. */
+  /** Returns the absolute mount target. A relative one is resolved against the working directory. */
   target(): string {
     const target = absolute(this.text("target"), workingDirectoryOf(this.#context.stage.config));
     return target === "/" ? this.#refuse("target", "a path below /") : target;

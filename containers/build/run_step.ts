@@ -17,11 +17,11 @@ type Run = Instruction & { readonly kind: "run" };
 
 /** The parts of the host that a RUN step needs for its container. */
 export interface BuildHost extends CommandParts {
-  /** Caches of RUN lie here. */
+  /** The directory that holds the `RUN --mount=type=cache` directories. */
   readonly directory: string;
 }
 
-/** A script that says itself what runs it. */
+/** Where a heredoc script with a shebang line is mounted in the container. */
 const scriptPath = "/dev/script";
 
 export async function runStep(
@@ -47,7 +47,7 @@ export async function runStep(
     await disk.mkdir(directory);
     const extra: CommandSpec["mounts"][number][] = [];
     for (const [i, { create }] of mounts.entries()) if (create) extra.push(await create(`${directory}/mount-${i}`));
-    extra.sort((a, b) => a.target.length - b.target.length); // one may lie inside another
+    extra.sort((a, b) => a.target.length - b.target.length); // Mounts may be nested, so parents come first.
     if (script !== null) {
       await disk.writeFileAtomic(`${directory}/script`, utf8(script), { isProgram: true });
       await disk.setMode(`${directory}/script`, 0o755);
@@ -92,7 +92,7 @@ export async function runStep(
   });
 }
 
-/** An overlay lies over something. */
+/** Returns the stage's layers, or one empty layer, because overlayfs needs a lower directory. */
 async function layersOf(buildContext: BuildContext, stage: StageState, disk: Disk): Promise<CommandSpec["layers"]> {
   const layers = stage.layers();
   if (layers.length > 0) return layers;
@@ -101,7 +101,7 @@ async function layersOf(buildContext: BuildContext, stage: StageState, disk: Dis
   return [{ directory, tree: buildContext.openLayer(directory) }];
 }
 
-/** Locks are taken in the order of their names, so that two builds never wait for each other. */
+/** Runs `work` under the named locks, acquired in sorted order so that two builds cannot deadlock. */
 function withLocks<T>(
   { parts }: BuildContext,
   names: readonly string[],
@@ -111,7 +111,7 @@ function withLocks<T>(
   return [...new Set(names)].sort().reduceRight((inner, name) => () => parts.exclusive(name, inner, signal), work)();
 }
 
-/** A heredoc alone is the script; one among other words is for the shell to read. */
+/** Returns the command to run. A lone heredoc is the script; otherwise heredocs are passed on to the shell. */
 function commandOf({ command, heredocs }: Run): { readonly command: Command; readonly script: string | null } {
   const [first] = heredocs;
   if (command.kind === "exec" || first === undefined) return { command, script: null };

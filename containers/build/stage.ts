@@ -22,23 +22,23 @@ export interface BuildContext {
   readonly cache: StepCache;
   readonly noCache: boolean;
   readonly escape: string;
-  /** `--build-arg`, and what is known of the machine. */
+  /** The `--build-arg` values and the predefined platform arguments. */
   readonly args: ReadonlyMap<string, string>;
-  /** `--secret`, by id. */
+  /** The `--secret` values, by id. */
   readonly secrets: ReadonlyMap<string, Uint8Array>;
-  /** `ARG` before the first `FROM`, with their values. */
+  /** The values of the `ARG` instructions before the first `FROM`. */
   readonly globalArgs: ReadonlyMap<string, string>;
   /** The latest modification time of files, in seconds since 1970; null leaves times unchanged. */
   readonly latest: number | null;
-  /** One tree a layer, for the whole build. */
+  /** Opens a layer's directory. Each is opened once and cached for the whole build. */
   readonly openLayer: (directory: string) => FileTree;
 }
 
-/** Proxies may be used without an ARG, and are none of the image's business. */
+/** The proxy variables, which need no ARG and are not recorded in the image. */
 export const proxyArgs = ["HTTP_PROXY", "HTTPS_PROXY", "FTP_PROXY", "NO_PROXY", "ALL_PROXY"]
   .flatMap((name) => [name, name.toLowerCase()]);
 
-/** An image in the making: its configuration and its layers so far. */
+/** The configuration and layers of a stage while it is being built. */
 export class StageState {
   readonly #buildContext: BuildContext;
   readonly #args: Map<string, string>;
@@ -46,7 +46,7 @@ export class StageState {
   #layers: readonly MadeLayer[];
   #hasOwnCommand = false;
 
-  /** @param args those of the stage that this one is based on */
+  /** @param args the build arguments inherited from the base stage */
   constructor(buildContext: BuildContext, plan: ImagePlan, args: Iterable<[string, string]> = []) {
     this.#args = new Map(args);
     this.#buildContext = buildContext;
@@ -66,7 +66,7 @@ export class StageState {
     return isRecord(this.#document.config) ? this.#document.config : emptyConfig;
   }
 
-  /** The uppermost first, as a container has them. */
+  /** Returns the layers, uppermost first. */
   layers(): { readonly directory: string; readonly tree: FileTree }[] {
     const directories = this.#buildContext.parts.directoriesOf(this.#layers).reverse();
     return directories.map((directory) => ({ directory, tree: this.#buildContext.openLayer(directory) }));
@@ -82,12 +82,12 @@ export class StageState {
     return Object.fromEntries([...proxies, ...this.#args, ...environmentOf(this.config)]);
   }
 
-  /** Returns the part of the environment that belongs into a step's cache key. */
+  /** Returns the part of the environment that goes into a step's cache key. */
   keyOfEnvironment(): unknown {
     return [[...this.#args], [...environmentOf(this.config)]];
   }
 
-  /** The value of a word at this place. @throws {BuildError} */
+  /** Expands a word with the current ENV and ARG values. @throws {BuildError} */
   expand(word: string, line: number, options: { readonly keepsQuotes?: boolean } = {}): string {
     const values = environmentOf(this.config);
     try {
@@ -98,7 +98,7 @@ export class StageState {
     }
   }
 
-  /** False: the instruction does more than change the configuration. */
+  /** Applies an instruction that changes the configuration. Returns false for any other, such as RUN. */
   async configure(instruction: Instruction): Promise<boolean> {
     const { line, text } = instruction;
     if (instruction.kind === "arg") {
@@ -125,7 +125,7 @@ export class StageState {
     return true;
   }
 
-  /** Docker's belongs to the user that the stage has got to. */
+  /** Creates a missing WORKDIR. As in Docker, it is owned by the stage's current USER. */
   async #makeWorkingDirectory({ text, line }: Instruction): Promise<void> {
     const files = this.files();
     const parts = (resolve(files, workingDirectoryOf(this.config))?.path ?? "").split("/");
@@ -137,13 +137,13 @@ export class StageState {
     await this.add([...encodeItems(items, null), tarEnd], text);
   }
 
-  /** `node`, `1000:1000`, by the names of the stage's own files. A number alone is the group's, too. */
+  /** Resolves `node` or `1000:1000` with the stage's /etc/passwd and /etc/group. A lone UID is also the GID. */
   ownerOf(user: string, line: number): Owner {
     try {
-      const wishes = { groups: [], groupsPolicy: "Strict" } as const;
+      const groupOptions = { groups: [], groupsPolicy: "Strict" } as const;
       const { uid, gid } = resolveUser(
         /^\d+$/.test(user) ? `${user}:${user}` : user,
-        wishes,
+        groupOptions,
         this.layers().map(({ tree }) => tree),
       );
       return { uid, gid };
@@ -153,7 +153,7 @@ export class StageState {
     }
   }
 
-  /** @param key all that the layer depends on, but for what lies below it */
+  /** Runs a step or reuses its cached layer. @param key all of its inputs except the layers below */
   async step(text: string, key: unknown, make: () => Promise<MadeLayer | null>): Promise<"cached" | "made"> {
     const { cache, noCache, archives, latest } = this.#buildContext;
     const hash = archives.sha256();
@@ -172,7 +172,7 @@ export class StageState {
     this.note(text, false);
   }
 
-  /** In the image's history. */
+  /** Appends an entry to the image's history. */
   note(text: string, isEmpty: boolean): void {
     const history = Array.isArray(this.#document.history) ? this.#document.history : [];
     const created = String(this.#document.created);

@@ -5,13 +5,13 @@ import { isDigest } from "../images/digest.ts";
 import type { ImageParts, MadeLayer } from "../images/maker.ts";
 import { maxCachedSteps } from "./limits.ts";
 
-/** The layer that each step made, by a digest of all its inputs. Null means that the step changed no file. */
+/** Maps a digest of a step's inputs to the layer it produced, or to null if it changed no file. */
 export interface StepCache {
   find(key: string): Promise<MadeLayer | null | undefined>;
   keep(key: string, layer: MadeLayer | null): Promise<void>;
 }
 
-/** One small file, replaced as a whole under a lock, so that builds side by side keep each other's steps. */
+/** Opens the cache file. It is rewritten under a lock, so concurrent builds do not lose each other's entries. */
 export function openStepCache(
   disk: Disk,
   path: string,
@@ -28,7 +28,7 @@ export function openStepCache(
         return [[key, { diffId: step.diffId, blob: step.blob, blobBytes: Number(step.blobBytes) }]];
       }));
     } catch (error) {
-      if (error instanceof SyntaxError) return new Map(); // a step more is all that it costs
+      if (error instanceof SyntaxError) return new Map(); // A corrupt cache only causes steps to rerun.
       throw error;
     }
   }

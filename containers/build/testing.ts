@@ -12,14 +12,14 @@ import type { SourceFiles } from "./files/source.ts";
 /** The image and the output of a build. */
 export interface Built {
   readonly image: StoredImage;
-  /** `COPY . /app: made` */
+  /** One line per step, such as `COPY . /app: made`. */
   readonly steps: readonly string[];
   readonly output: string;
   readonly notes: readonly string[];
 }
 
-interface Watched {
-  /** With containers. */
+interface TestBuildOptions {
+  /** Whether RUN steps may start containers. */
   readonly run?: boolean;
   /** Called when a command has written something. */
   readonly onOutput?: () => void;
@@ -48,7 +48,7 @@ export class TestBuilds {
     }
   }
 
-  async build(dockerfile: string, change: Partial<BuildRequest> & Watched = {}): Promise<Built> {
+  async build(dockerfile: string, change: Partial<BuildRequest> & TestBuildOptions = {}): Promise<Built> {
     const [steps, notes, output]: [string[], string[], string[]] = [[], [], []];
     const decoder = new TextDecoder();
     const disk = createDisk();
@@ -85,7 +85,7 @@ export class TestBuilds {
   }
 }
 
-/** An image's files as a container sees them, each with its mode, owner and what is in it. */
+/** Returns an image's merged files by path, each described by its mode, owner and content. */
 export async function filesOf({ layers }: Pick<StoredImage, "layers">): Promise<Record<string, string>> {
   const archives = await loadArchives();
   const trees = layers.toReversed().map((directory) => archives.openTree(directory));

@@ -8,18 +8,18 @@ import { placeOf, type SourceFiles } from "./files/source.ts";
 import { changesOf } from "./layers/changes.ts";
 import { encodeItems, type LayerItem, opaqueName, whiteoutPrefix } from "./layers/item.ts";
 
-/** A container's read-write layer, and what it lies over. */
+/** Identifies a container's writable layer and its image. */
 export interface Written {
   /** The ID of the container's image. */
   readonly imageId: string;
-  /** The overlay's upper directory: absolute. */
+  /** The absolute path of the overlay's upper directory. */
   readonly upper: string;
-  /** Paths in the container that were mounted there, beside those that every container has. */
+  /** The container's mount points, in addition to {@linkcode systemPaths}. */
   readonly mounted: readonly string[];
 }
 
 export interface Change {
-  /** In docker's letters: added, changed, deleted. */
+  /** Added, changed or deleted, as in `docker diff`. */
   readonly kind: "A" | "C" | "D";
   readonly path: string;
 }
@@ -42,7 +42,7 @@ export async function writtenChanges(written: Written, { images, archives }: Par
   });
 }
 
-/** An image of a container: its own, and what it has written on top. @param name in full */
+/** Creates an image from a container's image plus its writable layer. @param name a fully qualified name */
 export async function commitWritten(
   written: Written,
   { name, createdBy, now }: { readonly name: string; readonly createdBy: string; readonly now: number },
@@ -65,7 +65,7 @@ export async function commitWritten(
   });
 }
 
-/** The trees are open until the work has ended. */
+/** Calls `work` with the container's changes, keeping the layer trees open until it finishes. */
 async function withChanges<T>(
   { upper, mounted }: Written,
   directories: readonly string[],

@@ -6,10 +6,10 @@ import { parseJsonRecord } from "./documents.ts";
 import type { Locks } from "./locks.ts";
 import { type ImageConfig, ImageError } from "./types.ts";
 
-/** The list of images. It is one small file, replaced as a whole. */
+/** The index of all images, stored in one small file that is replaced atomically. */
 export interface Catalog {
   readonly images: readonly ImageRecord[];
-  /** The holds that earlier versions recorded here, before each had a file of its own: see {@linkcode Holds}. */
+  /** Holds in the old format, which stored them here and not in separate files. See {@linkcode Holds}. */
   readonly holds: readonly Hold[];
 }
 
@@ -29,12 +29,12 @@ export interface LayerRecord {
   readonly diffId: Digest;
   /** The size of the layer's files once they are unpacked. */
   readonly sizeBytes: number;
-  /** As it is transferred. */
+  /** The digest of the layer's blob as transferred, which is usually compressed. */
   readonly blob: Digest;
   readonly blobBytes: number;
 }
 
-/** Layers stay while `path` is there. */
+/** A lease that protects an image's layers from garbage collection while `path` exists. */
 export interface Hold {
   readonly path: string;
   readonly image: Digest;
@@ -56,12 +56,12 @@ export class CatalogFile {
     this.#hasLayers = hasLayers;
   }
 
-  /** Writes the catalog of a new store before its first layer, so that layers without a catalog prove a loss. */
+  /** Writes an empty catalog for a new store, so that layers without a catalog always indicate data loss. */
   async prepare(): Promise<void> {
     if (await this.#disk.stat(this.#path) === null && !await this.#hasLayers()) await this.update((catalog) => catalog);
   }
 
-  /** @throws {ImageError} if the catalog was lost: an empty one in its place would have every image swept */
+  /** @throws {ImageError} if the catalog was lost; treating it as empty would garbage-collect every image */
   async read(): Promise<Catalog> {
     if (await this.#disk.stat(this.#path) === null) {
       if (!await this.#hasLayers()) return { images: [], holds: [] };
@@ -71,11 +71,11 @@ export class CatalogFile {
     if (json.version !== version || !Array.isArray(json.images) || !Array.isArray(json.holds)) {
       throw new Error(`${this.#path} was written by another version of this program: remove the directory it is in`);
     }
-    // Written by this program alone, and never in parts.
+    // The cast is safe because only this program writes the file, and atomically.
     return { images: json.images.filter(isRecord), holds: json.holds.filter(isRecord) } as unknown as Catalog;
   }
 
-  /** @param change gives null to leave it as it is */
+  /** Updates the catalog under its lock. @param change returns the new catalog, or null for no change */
   async update(change: (catalog: Catalog) => Catalog | null): Promise<Catalog> {
     return await this.#locks.exclusive("catalog", async () => {
       const before = await this.read();

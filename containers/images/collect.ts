@@ -16,15 +16,18 @@ export function diskBytes(images: readonly ImageRecord[]): number {
   return [...parts.values()].reduce((sum, bytes) => sum + bytes, 0);
 }
 
-/** Removes images nobody uses, the longest unused first, until the rest fits. */
+/** Removes unused images, least recently used first, until the rest fit into `maxBytes`. */
 export async function collectImages(
   storage: ImageStorage,
   { disk, locks }: { readonly disk: Disk; readonly locks: Locks },
   { maxBytes, minAgeMs, inUse }: CollectOptions,
 ): Promise<Collected> {
   const now = storage.clock.now();
-  const living = [...await livingHolds(disk, await storage.catalog.read()), ...await storage.holds.living()];
-  const held = new Set(living.map(({ image }) => image));
+  const activeHolds = [
+    ...await activeCatalogHolds(disk, await storage.catalog.read()),
+    ...await storage.holds.living(),
+  ];
+  const held = new Set(activeHolds.map(({ image }) => image));
   const removed: ImageRecord[] = [];
   let freedBytes = 0;
   await storage.catalog.update(({ images, holds }) => {
@@ -45,27 +48,27 @@ export async function collectImages(
   return { removed: removed.map((record) => storedImage(storage.content, record)), freedBytes };
 }
 
-/** Removes the parts of images that are no more; leaves it to the next one when somebody adds images just now. */
+/** Deletes unreferenced blobs and layers. Does nothing while an image is being added; a later sweep catches up. */
 export async function sweep(
   { catalog, content, holds: holders }: ImageStorage,
   { disk, locks }: { readonly disk: Disk; readonly locks: Locks },
 ): Promise<void> {
   await locks.ifFree("content", async () => {
     const before = await catalog.read();
-    const living = new Set(await livingHolds(disk, before));
-    const gone = new Set(before.holds.filter((hold) => !living.has(hold)).map(({ path }) => path));
+    const activeHolds = new Set(await activeCatalogHolds(disk, before));
+    const gone = new Set(before.holds.filter((hold) => !activeHolds.has(hold)).map(({ path }) => path));
     const { images, holds } = await catalog.update((now) =>
       gone.size === 0 ? null : { ...now, holds: now.holds.filter(({ path }) => !gone.has(path)) }
     );
-    const held = [...holds, ...await holders.living()]; // after the catalog was read: see there
+    const held = [...holds, ...await holders.living()]; // Must follow the catalog read; see Holds.
     const blobs = images.flatMap(({ id, manifest, layers }) => [id, manifest, ...layers.map(({ blob }) => blob)]);
     const layers = images.flatMap(({ layers }) => layers.map(({ diffId }) => diffId));
     await content.sweep(new Set(blobs), new Set([...layers, ...held.flatMap(({ diffIds }) => diffIds)]));
   });
 }
 
-async function livingHolds(disk: Disk, { holds }: Catalog): Promise<Hold[]> {
-  const living: Hold[] = [];
-  for (const hold of holds) if (await disk.stat(hold.path) !== null) living.push(hold);
-  return living;
+async function activeCatalogHolds(disk: Disk, { holds }: Catalog): Promise<Hold[]> {
+  const activeHolds: Hold[] = [];
+  for (const hold of holds) if (await disk.stat(hold.path) !== null) activeHolds.push(hold);
+  return activeHolds;
 }

@@ -18,12 +18,12 @@ export interface ContentParts extends Pick<Platform, "disk" | "processes" | "ran
   readonly layers: string;
 }
 
-/** Where layers are that were unpacked with as many owners as their user could give in the beginning. */
+/** The default directory of unpacked layers, for the ID mapping with which the store was first used. */
 export const usualLayers = "layers";
 
 /**
- * The content of images, by digest: `blobs/` as transferred, and `layers/` unpacked. Both get their name when they are
- * complete. A writer holds the shared lock `content`, under which nothing is collected.
+ * The content-addressed store: `blobs/` as transferred, and `layers/` unpacked. Entries are renamed into place once
+ * complete. Writers hold the shared `content` lock, which blocks garbage collection.
  */
 export class Content {
   readonly #parts: ContentParts;
@@ -44,7 +44,7 @@ export class Content {
     return `${this.#directory}/blobs/${hexOf(digest)}`;
   }
 
-  /** The options of an overlay hold 4,095 bytes: relative names of 24 digits allow 127 layers. */
+  /** Returns a layer's directory. Overlay options are limited to 4,095 bytes, so 24-digit names allow 127 layers. */
   layerPath(diffId: Digest): string {
     return `${this.#directory}/${this.#parts.layers}/${hexOf(diffId).slice(0, 24)}`;
   }
@@ -54,7 +54,7 @@ export class Content {
     return (await this.#parts.disk.stat(this.blobPath(digest)))?.size ?? null;
   }
 
-  /** A manifest or configuration. @throws {ImageError} */
+  /** Reads a manifest or configuration blob. @throws {ImageError} */
   async readDocument(digest: Digest): Promise<Uint8Array> {
     const size = await this.blobSize(digest);
     if (size === null) {
@@ -96,12 +96,12 @@ export class Content {
     return (await blob.finish()).digest;
   }
 
-  /** Downloads go on in the same file after a break, whoever had begun. */
+  /** Returns the path of a partial download. It depends only on the digest, so any process can resume it. */
   partialPath(digest: Digest): string {
     return `${this.#directory}/scratch/${hexOf(digest)}.part`;
   }
 
-  /** One at a time adds a blob; false: it was there, `add` has not run. */
+  /** Runs `add` under a lock unless the blob already exists. Returns whether `add` ran. */
   async addOnce(digest: Digest, add: () => Promise<void>, signal?: AbortSignal): Promise<boolean> {
     if (await this.blobSize(digest) !== null) return false;
     return await this.#parts.locks.exclusive(`blob-${hexOf(digest).slice(0, 2)}`, async () => {
@@ -111,7 +111,7 @@ export class Content {
     }, signal);
   }
 
-  /** A blob whose digest shows at its end. */
+  /** Starts writing a blob whose digest is known only once it is finished. */
   async newBlob(): Promise<NewBlob> {
     const { disk, archives } = this.#parts;
     const path = this.#scratchPath();
@@ -126,7 +126,7 @@ export class Content {
       },
       finish: async () => {
         const digest = digestOf(hash);
-        // The unpacker syncs layers with all that is on the disk.
+        // Only small blobs need an fsync here: for layers, the unpacker syncs the whole file system.
         if (sizeBytes <= maxDocumentBytes) await file.sync();
         file.close();
         await disk.rename(path, this.blobPath(digest));
@@ -139,34 +139,34 @@ export class Content {
     };
   }
 
-  /** For the layers of one image; whoever asks closes them. */
+  /** Creates an unpacker pool for the layers of one image. The caller must close it. */
   newUnpackers(): Unpackers {
     return new Unpackers(this.#parts.processes, this.#parts.unpacker);
   }
 
-  /** Unpacks a layer once, however many ask for it. @throws {ImageError} */
+  /** Unpacks a layer exactly once, even with concurrent callers. @throws {ImageError} */
   async unpack(blob: Digest, diffId: Digest, unpackers: Unpackers, signal?: AbortSignal): Promise<UnpackedLayer> {
     const { disk, locks } = this.#parts;
     const directory = this.layerPath(diffId);
     return await locks.exclusive(`layer-${hexOf(diffId).slice(0, 2)}`, async () => {
       if (await disk.stat(directory) !== null) {
-        if (await disk.stat(`${directory}.json`) !== null) return await this.#noteOf(diffId);
-        await disk.rename(directory, this.#scratchPath()); // made by other hands: nothing is known of it
+        if (await disk.stat(`${directory}.json`) !== null) return await this.#readReport(diffId);
+        await disk.rename(directory, this.#scratchPath()); // Without a report, the directory cannot be trusted.
       }
       const scratch = this.#scratchPath();
       await disk.mkdir(scratch);
       try {
-        await disk.setMode(scratch, 0o755); // of a layer without an entry for its root, as containerd has it
+        await disk.setMode(scratch, 0o755); // containerd's default if the layer has no root entry.
         const found = await unpackers.unpack({ blob: this.blobPath(blob), directory: scratch }, signal);
         if (found.diffId !== diffId) {
           throw new ImageError("damaged", `wrong diff id calculated on extraction: ${found.diffId}, not ${diffId}`);
         }
-        await this.#note(found);
+        await this.#writeReport(found);
         await disk.rename(scratch, directory);
         return found;
       } catch (error) {
         await disk.remove(scratch, { recursive: true });
-        // A power failure may have left a file without its content: whoever pulls again must not find it.
+        // A power failure may have corrupted the blob. Remove it so that the next pull downloads it again.
         if (error instanceof ImageError && ["damaged", "invalid"].includes(error.kind)) {
           await disk.remove(this.blobPath(blob));
         }
@@ -176,31 +176,31 @@ export class Content {
   }
 
   /** Reads the unpacker's report on a layer, which is written beside it before the layer appears. */
-  async #noteOf(diffId: Digest): Promise<UnpackedLayer> {
+  async #readReport(diffId: Digest): Promise<UnpackedLayer> {
     return JSON.parse(fromUtf8(await this.#parts.disk.readFile(`${this.layerPath(diffId)}.json`))) as UnpackedLayer;
   }
 
-  async #note(layer: UnpackedLayer): Promise<void> {
+  async #writeReport(layer: UnpackedLayer): Promise<void> {
     await this.#parts.disk.writeFileAtomic(`${this.layerPath(layer.diffId)}.json`, utf8(JSON.stringify(layer)));
   }
 
-  /** Completes, once, a layer that does not describe all its directories, by those of the image that first uses it. */
+  /** Sets the attributes of a layer's implied directories, once, from the first image that uses the layer. */
   async settle({ diffId }: UnpackedLayer, lower: readonly Digest[]): Promise<void> {
     await this.#parts.locks.exclusive(`layer-${hexOf(diffId).slice(0, 2)}`, async () => {
-      const layer = await this.#noteOf(diffId);
+      const layer = await this.#readReport(diffId);
       if (layer.implied.length === 0) return;
       await inheritDirectories(this.#parts.archives, {
         layer: this.layerPath(diffId),
         implied: layer.implied,
         lower: lower.map((each) => this.layerPath(each)),
       }, () => this.#parts.disk.stat(this.#directory));
-      await this.#note({ ...layer, implied: [] });
+      await this.#writeReport({ ...layer, implied: [] });
     });
   }
 
   /**
-   * Removes what is in neither set, and what broken-off work has left. Only while nobody adds anything; called again, it
-   * makes up for what it passed over.
+   * Removes the blobs and layers that are not listed, and leftovers of interrupted work. It must not run concurrently
+   * with writers, and can be repeated after an interruption.
    */
   async sweep(blobs: ReadonlySet<Digest>, diffIds: ReadonlySet<Digest>): Promise<void> {
     const { disk, layers } = this.#parts;
@@ -209,7 +209,7 @@ export class Content {
       for (const name of await disk.list(`${this.#directory}/${directory}`).catch(() => [])) {
         const path = `${this.#directory}/${directory}/${name}`;
         if (name.endsWith(".json") || kept.has(name)) continue;
-        await disk.rename(path, this.#scratchPath()); // half of a layer must never stand in its place
+        await disk.rename(path, this.#scratchPath()); // Renamed so that no half-deleted layer is ever visible.
         await disk.remove(`${path}.json`);
       }
     }

@@ -1,6 +1,6 @@
 import type { Hash } from "../../platform/archives.ts";
 
-/** `sha256:` and 64 digits: the only kind that registries use. */
+/** `sha256:` followed by 64 hex digits. Registries use no other algorithm. */
 export type Digest = string;
 
 const pattern = /^sha256:[0-9a-f]{64}$/;
@@ -13,7 +13,7 @@ export function hexOf(digest: Digest): string {
   return digest.slice("sha256:".length);
 }
 
-/** Ends the hash. */
+/** Finalizes the hash and returns its digest. */
 export function digestOf(hash: Hash): Digest {
   return `sha256:${hash.digest().toHex()}`;
 }

@@ -4,7 +4,7 @@ import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { type Digest, isDigest } from "./digest.ts";
 import { type ImageConfig, ImageError } from "./types.ts";
 
-/** Manifests, indexes and configurations, of docker and of OCI, which agree in all that is read here. */
+/** The OCI and Docker media types. The two formats agree in every field that is read here. */
 
 export const mediaTypes = {
   ociIndex: "application/vnd.oci.image.index.v1+json",
@@ -49,13 +49,13 @@ export interface HistoryEntry {
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** @param what in the error's words: `the manifest of nginx:1` @throws {ImageError} */
+/** Parses a JSON object. @param what names it in errors: `the manifest of nginx:1` @throws {ImageError} */
 export function parseJsonRecord(document: Uint8Array | string, what: string): Json {
   let value: unknown;
   try {
     value = JSON.parse(typeof document === "string" ? document : fromUtf8(document));
   } catch (cause) {
-    // The rest of the reason quotes the document, which may hold passwords.
+    // Report only the line number: the parser's message quotes the document, which may contain passwords.
     const line = cause instanceof Error ? /\(line (\d+)/.exec(cause.message)?.[1] : undefined;
     throw new ImageError("invalid", `${what} is not JSON${line === undefined ? "" : `: see line ${line}`}`, { cause });
   }
@@ -63,7 +63,7 @@ export function parseJsonRecord(document: Uint8Array | string, what: string): Js
   return value;
 }
 
-/** The text of a file that somebody of this machine wrote. @throws {ImageError} with its path, line and reason */
+/** Decodes a text file written by a local user. @throws {ImageError} with the path, line and reason */
 export function textOfUserFile(bytes: Uint8Array, path: string): string {
   try {
     return textOfFile(bytes);
@@ -96,7 +96,7 @@ function descriptorOf(value: unknown, what: string): Descriptor {
   };
 }
 
-/** @throws {ImageError} also for what is no image, and for docker's first kind of manifest, which nobody makes any more */
+/** Parses a manifest or an index. @throws {ImageError} for non-images and Docker's obsolete schema 1 */
 export function parseManifest(bytes: Uint8Array, what: string): Manifest {
   const json = parseJsonRecord(bytes, what);
   if (json.schemaVersion !== 2) {

@@ -3,7 +3,7 @@ import type { Content } from "./content.ts";
 import { readImage } from "./storage.ts";
 import type { HistoryStep } from "./types.ts";
 
-/** Steps that made no layer have none: the others take the layers in their order. */
+/** Returns an image's history. Layers are assigned in order to the steps that are not marked as empty. */
 export async function historyOf(content: Content, record: ImageRecord): Promise<HistoryStep[]> {
   const { document } = await readImage(content, record.manifest, record.names[0] ?? record.id);
   const layers = record.layers.values();

@@ -7,12 +7,12 @@ import type { Hold } from "./catalog.ts";
 import { digestOf, hexOf } from "./digest.ts";
 
 /**
- * The holds that keep images' layers from being collected. Each is a small file, so that containers that start together
- * wait neither for each other nor for the disk. A file that a machine's crash cuts short belongs to a container that
- * ended with it.
+ * The leases that protect images' layers from garbage collection. Each is a small unsynced file, so containers that
+ * start together wait neither for a lock nor for the disk. A file truncated by a host crash is harmless, because its
+ * container died too.
  *
- * The order is what keeps the layers: a holder writes its file and looks for the image afterwards; whoever sweeps reads which
- * images there are and looks for files afterwards. One of them sees the other.
+ * Correctness relies on ordering: a holder writes its file and then checks that the image exists, while the collector
+ * reads the catalog and then lists the files. So at least one of them sees the other's change.
  */
 export class Holds {
   readonly #disk: Disk;
@@ -39,17 +39,17 @@ export class Holds {
 
   /** Returns the holds whose holder still exists, and removes the files of the others. */
   async living(): Promise<Hold[]> {
-    const living: Hold[] = [];
+    const activeHolds: Hold[] = [];
     for (const name of await this.#disk.list(this.#directory)) {
       const hold = await this.#read(`${this.#directory}/${name}`);
-      if (hold === null) continue; // being written just now: its holder looks for the image after us
-      if (await this.#disk.stat(hold.path) !== null) living.push(hold);
+      if (hold === null) continue; // Still being written; its holder has yet to check for the image.
+      if (await this.#disk.stat(hold.path) !== null) activeHolds.push(hold);
       else await this.drop(hold);
     }
-    return living;
+    return activeHolds;
   }
 
-  /** A container may hold several images: its own, and those that are its volumes. */
+  /** Returns a hold's file, keyed by container and image, because image volumes add further holds. */
   #pathOf({ path, image }: Hold): string {
     const hash = this.#archives.sha256();
     hash.update(utf8(`${image} ${path}`));

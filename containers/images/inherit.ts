@@ -3,11 +3,11 @@ import type { Archives, FileTree } from "../../platform/archives.ts";
 const lookupsPerTurn = 1_000;
 
 /**
- * A layer may write into a directory that it does not describe: `tmp/file` without `tmp/`. Seen through overlayfs the
- * uppermost directory says whose it is and who may write there; so it gets what the layers below say of it, or a `/tmp`
- * for everybody would be root's alone.
- * @param lower the layers below, the uppermost first
- * @param pause yields to the event loop, which a kubelet's heartbeat shares
+ * Copies the owner and mode of implied directories from the lower layers. A layer may contain `tmp/file` without an
+ * entry for `tmp/`. Overlayfs takes a directory's attributes from the uppermost layer, so a world-writable `/tmp` would
+ * otherwise become writable only by root.
+ * @param lower the lower layers, uppermost first
+ * @param pause yields to the event loop, which the kubelet's heartbeat shares
  */
 export async function inheritDirectories(
   archives: Archives,
@@ -27,7 +27,7 @@ export async function inheritDirectories(
       trees.push(tree);
       return tree;
     });
-    // The deepest first: a change within a directory is one of its time.
+    // The deepest directories come first, because a change inside a directory updates its mtime.
     const perTurn = Math.ceil(lookupsPerTurn / (lower.length + 1));
     for (const [index, path] of implied.toReversed().entries()) {
       if (index % perTurn === perTurn - 1) await pause();
@@ -39,7 +39,7 @@ export async function inheritDirectories(
   }
 }
 
-/** No link on the way counts as one: it would lead anywhere. */
+/** Returns whether `path` and all its ancestors are real directories. A symlink could escape the layer. */
 function isDirectory(tree: FileTree, path: string): boolean {
   for (let slash = path.indexOf("/"); slash >= 0; slash = path.indexOf("/", slash + 1)) {
     if (tree.stat(path.slice(0, slash))?.kind !== "directory") return false;

@@ -15,34 +15,34 @@ const metadataPrefix = ".wh..wh.";
 const yes = new Uint8Array(["y".charCodeAt(0)]);
 
 /** The record of a path that has been created. */
-interface Made {
+interface CreatedNode {
   kind: "directory" | "whiteout" | "other";
   /** The archive's entry for a directory, if it has one. */
   entry: TarEntry | null;
-  /** A directory that hides what was there before. */
+  /** Whether it replaced an earlier entry, and so inherits no attributes from lower layers. */
   readonly isNew: boolean;
-  readonly children: Map<string, Made>;
+  readonly children: Map<string, CreatedNode>;
 }
 
 interface EntryLocation {
   readonly path: string;
   readonly name: string;
-  readonly parent: Made;
+  readonly parent: CreatedNode;
   readonly parentPath: string;
 }
 
 /**
- * One layer into one empty directory, ready to be a lower directory of overlayfs. It never goes through a link: it knows
- * what it has made itself, and nobody else writes there. Without the rights of root, files belong to whoever runs it,
- * devices are left out, and attributes that only root may set.
+ * Extracts one layer into an empty directory for use as an overlayfs lower directory. It never follows symlinks,
+ * because it tracks what it has created and is the only writer. Without root, the current user owns all files, and
+ * devices and privileged attributes are skipped.
  */
 export class LayerWriter implements TarSink {
   /** The total size of all files. */
   sizeBytes = 0;
-  /** Directories that the archive writes into without describing them, in the order of their paths' parts. */
+  /** The directories that have contents but no entry in the archive, parents first. */
   readonly implied: string[] = [];
   readonly #tree: FileTree;
-  readonly #root: Made = { kind: "directory", entry: null, isNew: false, children: new Map() };
+  readonly #root: CreatedNode = { kind: "directory", entry: null, isNew: false, children: new Map() };
   #current: { readonly path: string; readonly entry: TarEntry; readonly file: TreeFile | null; end: number } | null =
     null;
 
@@ -59,9 +59,9 @@ export class LayerWriter implements TarSink {
       this.#root.entry = entry;
       return;
     }
-    const place = this.#placeOf(parts, name);
+    const place = this.#locate(parts, name);
     if (name === opaqueName) return this.#makeOpaque(place.parentPath);
-    if (name.startsWith(metadataPrefix)) return; // notes of a file system long gone
+    if (name.startsWith(metadataPrefix)) return; // Obsolete AUFS metadata.
     if (name.startsWith(whiteoutPrefix)) return this.#hide(place, name.slice(whiteoutPrefix.length));
     if (entry.kind === "directory") this.#directoryAt(place).entry = entry;
     else this.#make(place, entry);
@@ -81,21 +81,21 @@ export class LayerWriter implements TarSink {
     if (current === null) return;
     const { path, entry, file } = current;
     if (file !== null) {
-      if (current.end < entry.sizeBytes) file.truncate(entry.sizeBytes); // it ends with a hole
+      if (current.end < entry.sizeBytes) file.truncate(entry.sizeBytes); // The sparse file ends with a hole.
       file.close();
     }
-    this.#describe(path, entry);
+    this.#applyAttributes(path, entry);
   }
 
-  /** Once the archive has ended. Directories come last, for what is written into them changes their time. */
+  /** Applies directory attributes after the last entry, because writing into a directory changes its mtime. */
   finish(): void {
-    const describe = (path: string, { entry, children }: Made) => {
+    const describe = (path: string, { entry, children }: CreatedNode) => {
       for (const [name, child] of children) {
         if (child.kind === "directory") describe(path === "" ? name : `${path}/${name}`, child);
       }
-      if (entry !== null) this.#describe(path, entry);
+      if (entry !== null) this.#applyAttributes(path, entry);
     };
-    const imply = (path: string, { entry, isNew, children }: Made) => {
+    const imply = (path: string, { entry, isNew, children }: CreatedNode) => {
       if (entry === null && !isNew && path !== "") this.implied.push(path);
       for (const [name, child] of children) {
         if (child.kind === "directory") imply(path === "" ? name : `${path}/${name}`, child);
@@ -105,14 +105,14 @@ export class LayerWriter implements TarSink {
     describe("", this.#root);
   }
 
-  /** Lets go of a file in the middle of which the archive failed. */
+  /** Closes the open file after extraction has failed. */
   abandon(): void {
     this.#current?.file?.close();
     this.#current = null;
   }
 
-  /** Makes the directories on the way that are not there yet. */
-  #placeOf(parents: readonly string[], name: string): EntryLocation {
+  /** Returns an entry's location, creating any missing parent directories. */
+  #locate(parents: readonly string[], name: string): EntryLocation {
     let [parent, parentPath] = [this.#root, ""];
     for (const part of parents) {
       const path = parentPath === "" ? part : `${parentPath}/${part}`;
@@ -122,19 +122,19 @@ export class LayerWriter implements TarSink {
     return { path: parentPath === "" ? name : `${parentPath}/${name}`, name, parent, parentPath };
   }
 
-  #directoryAt({ path, name, parent }: EntryLocation): Made {
+  #directoryAt({ path, name, parent }: EntryLocation): CreatedNode {
     const before = parent.children.get(name);
     if (before?.kind === "directory") return before;
     if (before !== undefined) this.#tree.remove(path);
     this.#tree.makeDirectory(path);
-    const made: Made = { kind: "directory", entry: null, isNew: before !== undefined, children: new Map() };
+    const made: CreatedNode = { kind: "directory", entry: null, isNew: before !== undefined, children: new Map() };
     parent.children.set(name, made);
     if (before?.kind === "whiteout") this.#makeOpaque(path);
     return made;
   }
 
   #make({ path, name, parent }: EntryLocation, entry: TarEntry): void {
-    const existing = entry.kind === "name" ? this.#existing(entry) : "";
+    const existing = entry.kind === "name" ? this.#hardLinkTarget(entry) : "";
     if (existing === path) return;
     if (parent.children.delete(name)) this.#tree.remove(path);
     let file: TreeFile | null = null;
@@ -143,25 +143,27 @@ export class LayerWriter implements TarSink {
     else if (entry.kind === "name") this.#tree.makeName(path, existing);
     else if (entry.kind !== "directory") {
       const { kind, major, minor } = entry;
-      if (!allowed(() => this.#tree.makeDevice(path, kind, major, minor))) return;
+      if (!tryIfPermitted(() => this.#tree.makeDevice(path, kind, major, minor))) return;
     }
     parent.children.set(name, { kind: "other", entry: null, isNew: true, children: new Map() });
-    // Another name shares what the first one said.
+    // A hard link shares the attributes of its target.
     if (entry.kind !== "name") this.#current = { path, entry, file, end: 0 };
   }
 
-  /** The path that an entry is another name of: a file of this layer, found without going through links. */
-  #existing(entry: TarEntry): string {
+  /** Returns a hard link's target, which must be a file of this layer and reachable without symlinks. */
+  #hardLinkTarget(entry: TarEntry): string {
     const parts = partsOf(entry.link);
-    let made: Made | undefined = this.#root;
+    let made: CreatedNode | undefined = this.#root;
     for (const part of parts) made = made?.children.get(part);
     if (made?.kind !== "other") {
-      throw refused(`${shown(entry.path)} is a hard link to ${shown(entry.link)}, which is not a file in the layer`);
+      throw refused(
+        `${quotePath(entry.path)} is a hard link to ${quotePath(entry.link)}, which is not a file in the layer`,
+      );
     }
     return parts.join("/");
   }
 
-  /** Hides a name in the lower layers alone: this layer's own file at the same path stays. */
+  /** Applies a whiteout to the lower layers only. This layer's own file at the same path is kept. */
   #hide({ parent, parentPath }: EntryLocation, name: string): void {
     if (name === "" || name === "." || name === "..") throw refused(`it hides ${JSON.stringify(name)}`);
     const path = parentPath === "" ? name : `${parentPath}/${name}`;
@@ -172,26 +174,26 @@ export class LayerWriter implements TarSink {
     parent.children.set(name, { kind: "whiteout", entry: null, isNew: true, children: new Map() });
   }
 
-  /** Two names: a mount by the machine's root reads `trusted`, one inside a user namespace `user`. */
+  /** Sets both opaque xattrs: overlayfs reads `trusted` when mounted by root, and `user` in a user namespace. */
   #makeOpaque(path: string): void {
     this.#tree.setExtended(path, "user.overlay.opaque", yes);
-    allowed(() => this.#tree.setExtended(path, "trusted.overlay.opaque", yes));
+    tryIfPermitted(() => this.#tree.setExtended(path, "trusted.overlay.opaque", yes));
   }
 
-  #describe(path: string, entry: TarEntry): void {
+  #applyAttributes(path: string, entry: TarEntry): void {
     const kind = entry.kind === "name" ? "file" : entry.kind;
     // A user other than root must still be able to write into a directory, and to remove it.
     const mode = this.#tree.privileged || kind !== "directory" ? entry.mode : entry.mode | 0o700;
     this.#tree.setAttributes(path, kind, { ...entry, mode });
     for (const [name, value] of entry.extended) {
       // A layer may not set the attributes that overlayfs itself interprets.
-      if (!/^(trusted|user)\.overlay\./.test(name)) allowed(() => this.#tree.setExtended(path, name, value));
+      if (!/^(trusted|user)\.overlay\./.test(name)) tryIfPermitted(() => this.#tree.setExtended(path, name, value));
     }
   }
 }
 
-/** False: this machine, or this user, may not; the layer does without. */
-function allowed(work: () => void): boolean {
+/** Runs `work`, and returns false instead of throwing if permission is denied. */
+function tryIfPermitted(work: () => void): boolean {
   try {
     work();
     return true;
@@ -201,14 +203,14 @@ function allowed(work: () => void): boolean {
   }
 }
 
-/** `./usr//bin/` is `usr`, `bin`; nothing leads out. @throws {TarError} */
+/** Splits a path: `./usr//bin/` gives `usr`, `bin`. @throws {TarError} if it contains `..` */
 function partsOf(path: string): string[] {
   const parts = pathParts(path);
-  if (parts.includes("..")) throw refused(`${shown(path)} leads out of it`);
+  if (parts.includes("..")) throw refused(`${quotePath(path)} leads out of it`);
   return parts;
 }
 
-function shown(path: string): string {
+function quotePath(path: string): string {
   return JSON.stringify(fromUtf8(fromLatin1(path)));
 }
 

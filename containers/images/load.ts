@@ -14,7 +14,7 @@ import { type TarEntry, TarError } from "./tar/types.ts";
 import { ImageError, type StoredImage } from "./types.ts";
 import { decompressed, readPieces } from "./unpack.ts";
 
-/** An archive's files: those that say what it is by name, all others as blobs. */
+/** An archive's files by name: its index documents in memory, and everything else stored as blobs. */
 interface Archive {
   readonly documents: ReadonlyMap<string, Uint8Array>;
   readonly blobs: ReadonlyMap<string, { readonly digest: Digest; readonly sizeBytes: number }>;
@@ -49,7 +49,7 @@ async function readStream(content: Content, archives: Archives, source: Readable
     const reader = new TarReader(spool);
     for await (const piece of decompressed(archives, source)) {
       reader.write(piece);
-      await spool.settle(); // the piece's bytes are ours until we ask for the next
+      await spool.settle(); // The chunk is only valid until the next one is read.
     }
     reader.finish();
   } catch (error) {
@@ -62,7 +62,7 @@ async function readStream(content: Content, archives: Archives, source: Readable
   return spool;
 }
 
-/** Writes an archive's files away as they come: the reader is synchronous, the disk is not. */
+/** Queues an archive's files for writing, because the tar reader is synchronous and the disk is not. */
 class Spool implements Archive {
   readonly documents = new Map<string, Uint8Array>();
   readonly blobs = new Map<string, { digest: Digest; sizeBytes: number }>();
@@ -120,7 +120,7 @@ class Spool implements Archive {
     await this.#blob?.abandon();
   }
 
-  /** Old versions of docker save write a layer that comes twice as a link to its first place. */
+  /** Resolves a link entry. Old versions of `docker save` store a repeated layer as a link to its first copy. */
   #linkTo(name: string, entry: TarEntry): void {
     const path = entry.kind === "link" ? new URL(entry.link, `file:///${name}`).pathname.slice(1) : entry.link;
     const target = this.blobs.get(path);
@@ -157,7 +157,7 @@ async function readDirectory(content: Content, disk: Disk, directory: string): P
   return { documents, blobs };
 }
 
-/** `RepoTags` of the same archive by the digest of the configuration: docker writes both kinds of document. */
+/** Maps configuration digests to the `RepoTags` of manifest.json, which Docker writes alongside index.json. */
 function tagsByConfig({ documents, blobs }: Archive): Map<Digest, string[]> {
   const tags = new Map<Digest, string[]>();
   for (const { config, names } of dockerEntries(documents.get("manifest.json"))) {
@@ -185,7 +185,7 @@ async function loadLayout(storage: ImageStorage, archive: Archive, only?: string
   return loaded;
 }
 
-/** Goes through a list of images for several platforms, which need not all be there. */
+/** Resolves a descriptor to an image manifest. In an index, only the host's platform needs to be present. */
 async function imageManifest(
   storage: ImageStorage,
   { digest }: Descriptor,
@@ -199,7 +199,10 @@ async function imageManifest(
   return { digest: chosen.digest, config: inner.config.digest };
 }
 
-/** docker and containerd write the whole name; others write what they were told, which may be a tag alone. */
+/**
+ * Returns the name from the annotations. Docker and containerd store a full name; other tools may store only a tag,
+ * which is ignored.
+ */
 function namesOf({ annotations }: Descriptor): string[] | null {
   const whole = annotations["io.containerd.image.name"];
   const reference = annotations["org.opencontainers.image.ref.name"] ?? "";
@@ -209,7 +212,7 @@ function namesOf({ annotations }: Descriptor): string[] | null {
 
 function dockerEntries(document: Uint8Array | undefined): { config: string; layers: string[]; names: string[] }[] {
   if (document === undefined) return [];
-  // An array, where the reader of documents expects an object.
+  // manifest.json is an array, but parseJsonRecord expects an object.
   const { list } = parseJsonRecord(utf8(`{"list":${fromUtf8(document)}}`), "manifest.json");
   return (Array.isArray(list) ? list : []).filter(isRecord).map((entry) => ({
     config: text(entry.Config),
@@ -218,7 +221,7 @@ function dockerEntries(document: Uint8Array | undefined): { config: string; laye
   }));
 }
 
-/** Archives of docker before 25 have no manifest of the registry's kind: one is written for them. */
+/** Loads an archive from Docker before version 25. It has no OCI manifest, so one is generated. */
 async function loadDockerArchive(
   storage: ImageStorage,
   { documents, blobs }: Archive,

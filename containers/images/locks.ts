@@ -3,13 +3,13 @@ import type { Disk, DiskLock, Timers } from "../../platform/mod.ts";
 
 const pollBackoff = { initialMs: 5, maxMs: 250 };
 
-/** Locks by name between all processes that use one directory. A process that ends, however that is, lets go of its own. */
+/** Named file locks shared by all processes that use a directory. They are released when a process exits. */
 export class Locks {
   readonly #disk: Disk;
   readonly #timers: Timers;
   readonly #directory: string;
 
-  /** @param directory is there */
+  /** @param directory an existing directory for the lock files */
   constructor(disk: Disk, timers: Timers, directory: string) {
     this.#disk = disk;
     this.#timers = timers;
@@ -17,14 +17,14 @@ export class Locks {
   }
 
   async exclusive<T>(name: string, body: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    return await this.#holding(name, false, body, signal);
+    return await this.#withLock(name, false, body, signal);
   }
 
   async shared<T>(name: string, body: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    return await this.#holding(name, true, body, signal);
+    return await this.#withLock(name, true, body, signal);
   }
 
-  /** Null when somebody else has it: `body` has not run. */
+  /** Runs `body` only if the lock is free, and returns null otherwise. */
   async ifFree<T>(name: string, body: () => Promise<T>): Promise<T | null> {
     const lock = await this.#disk.tryLock(this.#pathOf(name), { shared: false });
     if (lock === null) return null;
@@ -39,7 +39,7 @@ export class Locks {
     return `${this.#directory}/${name}`;
   }
 
-  async #holding<T>(name: string, shared: boolean, body: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  async #withLock<T>(name: string, shared: boolean, body: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     const lock = await this.take(name, { shared, signal });
     try {
       return await body();
@@ -48,7 +48,7 @@ export class Locks {
     }
   }
 
-  /** Asks again and again: a wait in the kernel would hold a thread, and could not be called off. */
+  /** Acquires a lock by polling, because a blocking wait would occupy a thread and could not be cancelled. */
   async take(
     name: string,
     { shared, signal }: { readonly shared: boolean; readonly signal?: AbortSignal | undefined },

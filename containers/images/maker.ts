@@ -10,42 +10,42 @@ import { admit, type ImageStorage, readImage } from "./storage.ts";
 import type { StoredImage } from "./types.ts";
 import type { Unpackers } from "./unpacker.ts";
 
-/** A layer that is here: as it is transferred, and unpacked. */
+/** A layer that is stored locally, both as a blob and unpacked. */
 export interface MadeLayer {
   readonly diffId: Digest;
   readonly blob: Digest;
   readonly blobBytes: number;
 }
 
-/** An image's configuration as it stands, and its layers, the lowest first. */
+/** An image's raw configuration and its layers, lowest first. */
 export interface ImagePlan {
   readonly document: Readonly<Record<string, unknown>>;
   readonly layers: readonly MadeLayer[];
 }
 
-/** Makes images of layers. */
+/** Assembles images from layers. */
 export interface ImageMaker {
-  /** Nothing that it adds is swept away before `work` has ended. */
+  /** Runs `work`, blocking garbage collection until it finishes. */
   make<T>(work: (parts: ImageParts) => Promise<T>): Promise<T>;
 }
 
 export interface ImageParts {
-  /** A directory on the layers' disk, gone when the work has ended. */
+  /** A temporary directory on the layers' file system, removed when `work` finishes. */
   readonly scratch: string;
   planOf(nameOrId: string): Promise<ImagePlan>;
-  /** @param below what it lies on, the lowest first */
+  /** Stores and unpacks a tar stream as a layer. @param below its parent layers, lowest first */
   addLayer(tar: Iterable<Uint8Array> | AsyncIterable<Uint8Array>, below: readonly MadeLayer[]): Promise<MadeLayer>;
   has(layer: MadeLayer): Promise<boolean>;
   /** Runs `work` while no other build, in any process, holds the lock of that name. */
   exclusive<T>(name: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T>;
   /**
-   * A file of the web, fetched as pulls are, by the same proxies and authorities.
-   * @return a directory below `scratch`, in which it is alone @throws {ImageError}
+   * Downloads a URL with the same proxies and CAs as image pulls.
+   * @return a directory under `scratch` that contains only the file @throws {ImageError}
    */
   fetch(url: string, signal?: AbortSignal): Promise<{ readonly directory: string; readonly digest: Digest }>;
-  /** Absolute, the lowest first, none twice. */
+  /** Returns the layers' absolute directories, lowest first and without duplicates. */
   directoriesOf(layers: readonly MadeLayer[]): string[];
-  /** The layers are written into the configuration. @param names in full; others lose them */
+  /** Stores the image, adding its layers to the configuration. @param names full names, moved from other images */
   finish(plan: ImagePlan, names: readonly string[]): Promise<StoredImage>;
 }
 
@@ -53,10 +53,10 @@ interface MakerParts extends Omit<FetchParts, "roots"> {
   readonly disk: Disk;
   readonly random: Random;
   readonly locks: Locks;
-  /** The images' own. */
+  /** The image store's directory. */
   readonly directory: string;
   readonly existing: (nameOrId: string) => Promise<ImageRecord>;
-  /** Authorities that the machine trusts, PEM. */
+  /** Returns the host's trusted CA certificates as PEM. */
   readonly roots: () => Promise<string>;
 }
 
@@ -149,7 +149,7 @@ async function storeBlob(content: Content, pieces: Iterable<Uint8Array> | AsyncI
   return await blob.finish();
 }
 
-/** Layers of a base come as somebody else compressed them. */
+/** Returns a layer's media type. Layers of a base image keep their original compression. */
 async function mediaTypeOf(content: Content, blob: Digest): Promise<string> {
   const compression = await content.compressionOf(blob);
   return compression === "none" ? mediaTypes.ociLayer : `${mediaTypes.ociLayer}+${compression}`;

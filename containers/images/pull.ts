@@ -22,7 +22,7 @@ const accepted = [mediaTypes.ociIndex, mediaTypes.dockerList, mediaTypes.ociMani
   ", ",
 );
 
-/** @throws {ImageError} in the words of containerd */
+/** Pulls an image. @throws {ImageError} with the same wording as containerd */
 export async function pullImage(
   storage: ImageStorage,
   parts: PullParts,
@@ -81,10 +81,10 @@ class Pull {
     const what = fullName(this.#name);
     const target = this.#name.digest === "" ? await this.#resolve() : this.#name.digest;
     let manifest = target;
-    let parsed = parseManifest(await this.#document(target), `the manifest of ${what}`);
+    let parsed = parseManifest(await this.#fetchManifest(target), `the manifest of ${what}`);
     if (parsed.kind === "index") {
       manifest = chooseManifest(parsed.manifests, machine, what).digest;
-      parsed = parseManifest(await this.#document(manifest), `the manifest of ${what}`);
+      parsed = parseManifest(await this.#fetchManifest(manifest), `the manifest of ${what}`);
       if (parsed.kind === "index") throw new ImageError("invalid", `${what} is a nested image index`);
     }
     const { config, layers } = parsed;
@@ -94,7 +94,7 @@ class Pull {
       await content.readDocument(config.digest),
       `the configuration of ${what}`,
     );
-    requireFit(platform, machine, what); // before its layers are fetched
+    requireFit(platform, machine, what); // Fail before downloading the layers.
     const unpackers = content.newUnpackers();
     await mapLimit(layers, maxDownloads, async (layer, index) => {
       await this.#fetch(layer, progress);
@@ -105,8 +105,8 @@ class Pull {
     return await admit(this.#storage, { manifest, names, what, signal: this.#options.signal });
   }
 
-  /** Each server that may know, until one does. The kind of error is the last one's, the registry's; its text has the mirrors' too. */
-  async #ask(request: RemoteRequest, servers: readonly Repository[] = this.#servers): Promise<Response> {
+  /** Tries each server in turn. If all fail, throws the last one's error with the mirrors' messages appended. */
+  async #requestFromAny(request: RemoteRequest, servers: readonly Repository[] = this.#servers): Promise<Response> {
     const { signal } = this.#options;
     let reason: unknown = new ImageError("notFound", "no server is configured for this registry");
     const mirrors: string[] = [];
@@ -131,20 +131,20 @@ class Pull {
   async #resolve(): Promise<Digest> {
     const path = `manifests/${this.#name.tag}`;
     const servers = this.#servers.filter(({ endpoint }) => endpoint.resolves);
-    const response = await this.#ask({ method: "HEAD", path, headers: { accept: accepted } }, servers);
+    const response = await this.#requestFromAny({ method: "HEAD", path, headers: { accept: accepted } }, servers);
     const digest = response.headers.get("docker-content-digest");
     if (isDigest(digest)) return digest;
-    const whole = await this.#ask({ method: "GET", path, headers: { accept: accepted } }, servers);
+    const whole = await this.#requestFromAny({ method: "GET", path, headers: { accept: accepted } }, servers);
     return await this.#storage.content.putDocument(await readText(whole, maxDocumentBytes));
   }
 
-  /** A manifest, from here when it is here. */
-  async #document(digest: Digest): Promise<Uint8Array> {
+  /** Returns a manifest, downloading it unless it is already stored. */
+  async #fetchManifest(digest: Digest): Promise<Uint8Array> {
     const { content } = this.#storage;
     if (!isDigest(digest)) throw new ImageError("invalid", `unsupported digest ${digest}: only sha256 is in use`);
     await content.addOnce(digest, async () => {
       const path = `manifests/${digest}`;
-      const response = await this.#ask({ method: "GET", path, headers: { accept: accepted } });
+      const response = await this.#requestFromAny({ method: "GET", path, headers: { accept: accepted } });
       const found = await content.putDocument(await readText(response, maxDocumentBytes));
       if (found !== digest) throw new ImageError("damaged", `the registry sent the manifest ${found} for ${digest}`);
     }, this.#options.signal);
@@ -162,7 +162,7 @@ class Pull {
         partial,
         open: (fromByte, signal) => {
           const headers: Record<string, string> = fromByte === 0 ? {} : { range: `bytes=${fromByte}-` };
-          return this.#ask({ method: "GET", path: `blobs/${digest}`, headers, signal });
+          return this.#requestFromAny({ method: "GET", path: `blobs/${digest}`, headers, signal });
         },
         onBytes(count) {
           counted += count;

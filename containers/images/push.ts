@@ -68,7 +68,7 @@ async function hasBlob(registry: Repository, digest: Digest, signal: AbortSignal
   }
 }
 
-/** As docker does it, which every registry knows: begin, send, end with the digest. */
+/** Uploads a blob with POST, PATCH and PUT, as Docker does, because every registry supports that sequence. */
 async function upload(
   registry: Repository,
   { digest, path, disk, signal }: {
@@ -79,7 +79,7 @@ async function upload(
   },
 ): Promise<void> {
   const uploads = "blobs/uploads/";
-  const placeOf = async (answer: Response) => {
+  const locationOf = async (answer: Response) => {
     await answer.body?.cancel();
     const place = answer.headers.get("location");
     if (place === null) throw new ImageError("failed", "the registry returned no upload location");
@@ -89,16 +89,16 @@ async function upload(
   const [body, empty] = [() => readPieces(disk, path), new Uint8Array(0)];
   for (let attempt = 1;; attempt++) {
     try {
-      const begun = await placeOf(await registry.ask({ method: "POST", path: uploads, body: empty, signal }));
-      const sent = await placeOf(
+      const begun = await locationOf(await registry.ask({ method: "POST", path: uploads, body: empty, signal }));
+      const sent = await locationOf(
         await registry.ask({ method: "PATCH", path: uploads, at: begun, headers, body, signal }),
       );
       const at = `${sent}${sent.includes("?") ? "&" : "?"}digest=${encodeURIComponent(digest)}`;
       return void await (await registry.ask({ method: "PUT", path: uploads, at, body: empty, signal })).body?.cancel();
     } catch (error) {
-      // A part that broke off half-way is begun anew: what the registry has of it is not known.
-      const isPassing = error instanceof ImageError && ["failed", "unreachable"].includes(error.kind);
-      if (!isPassing || attempt >= attemptsPerRequest) throw error;
+      // An interrupted upload restarts from the beginning, because the registry's offset is unknown.
+      const isTransient = error instanceof ImageError && ["failed", "unreachable"].includes(error.kind);
+      if (!isTransient || attempt >= attemptsPerRequest) throw error;
     }
   }
 }

@@ -16,7 +16,7 @@ export interface SavedImage {
 
 const blobName = (digest: Digest) => `blobs/sha256/${hexOf(digest)}`;
 
-/** An OCI layout with docker's list of contents beside its own: one archive that every tool loads. */
+/** Yields a tar archive that is an OCI layout and also has Docker's manifest.json, so any tool can load it. */
 export async function* archiveOf(
   images: readonly SavedImage[],
   content: Content,
@@ -69,7 +69,7 @@ function* document(path: string, value: unknown): Generator<Uint8Array> {
   yield new Uint8Array(paddingOf(bytes.length));
 }
 
-/** containerd and docker read the first, all others the second, which is what they ask for after the archive's name. */
+/** Returns the name annotations: containerd and Docker read the full name, and other tools select by the tag. */
 function annotationsOf(name: string): Record<string, string> {
   return {
     "io.containerd.image.name": name,
@@ -77,7 +77,7 @@ function annotationsOf(name: string): Record<string, string> {
   };
 }
 
-/** docker lists its own images without their registry. */
+/** Strips the default registry from a name, as Docker does. */
 function dockerName(name: string): string {
   return name.replace(/^docker\.io\/(library\/)?/, "");
 }

@@ -21,8 +21,7 @@ export interface ImageStorage {
 export function storedImage(content: Content, record: ImageRecord): StoredImage {
   const { id, names, sizeBytes, config, layers, createdAtMs, lastUsedAtMs } = record;
   const all = layers.map(({ diffId }) => content.layerPath(diffId));
-  // Overlayfs refuses a repeated directory, which empty layers often are. The upper occurrence makes the lower one
-  // redundant.
+  // Overlayfs rejects duplicate directories, which empty layers often produce. Only the uppermost is needed.
   const directories = all.filter((directory, index) => all.lastIndexOf(directory) === index);
   return { id, names, sizeBytes, config, layers: directories, createdAtMs, lastUsedAtMs };
 }
@@ -32,11 +31,14 @@ export function findRecord({ images }: Catalog, fullName: string | null, asked: 
   const digits = asked.startsWith("sha256:") ? hexOf(asked) : asked;
   const named = images.find((image) => fullName !== null && image.names.includes(fullName));
   if (named !== undefined || !/^[0-9a-f]{4,64}$/.test(digits)) return named ?? null;
-  const meant = images.filter(({ id }) => hexOf(id).startsWith(digits));
-  if (meant.length > 1) {
-    throw new ImageError("invalidName", `${asked} may be any of ${meant.length} images: give more digits of the ID`);
+  const candidates = images.filter(({ id }) => hexOf(id).startsWith(digits));
+  if (candidates.length > 1) {
+    throw new ImageError(
+      "invalidName",
+      `${asked} may be any of ${candidates.length} images: give more digits of the ID`,
+    );
   }
-  return meant[0] ?? null;
+  return candidates[0] ?? null;
 }
 
 export async function readImage(

@@ -32,13 +32,13 @@ export interface ImageStoreOptions {
   readonly unpacker: UnpackerProgram;
   readonly registries: RegistrySettings;
   /**
-   * A directory for unpacked layers beside the usual one, for a process that can give files more owners than others of its
-   * user, or could before: an image that those unpacked is unpacked again when it is first asked for.
+   * An alternative directory for unpacked layers, for a process that can map more UIDs than other processes of the same
+   * user. Images that those unpacked are unpacked again here on first use.
    */
   readonly layers?: string;
 }
 
-/** Opens the images in a directory, which is made when it is missing. */
+/** Opens the image store in a directory, creating it if necessary. */
 export async function createImageStore(
   parts: ImageStoreParts,
   options: ImageStoreOptions,
@@ -54,14 +54,14 @@ export async function createImageStore(
   const holds = new Holds(disk, parts.archives, `${directory}/holds`);
   await holds.prepare();
   const storage: ImageStorage = { content, catalog, holds, clock, machine };
-  /** Uses being written down, by image. */
-  const noting = new Map<string, Promise<void>>();
+  /** The last-used updates in flight, by image ID. */
+  const pendingUseUpdates = new Map<string, Promise<void>>();
 
   async function existing(name: string): Promise<ImageRecord> {
-    return await unpacked(lookUp(await catalog.read(), name) ?? missing(name));
+    return await ensureUnpacked(lookUp(await catalog.read(), name) ?? missing(name));
   }
 
-  async function unpacked(record: ImageRecord): Promise<ImageRecord> {
+  async function ensureUnpacked(record: ImageRecord): Promise<ImageRecord> {
     if (options.layers === undefined) return record;
     for (const { diffId } of record.layers) {
       if (await content.hasLayer(diffId)) continue;
@@ -76,7 +76,7 @@ export async function createImageStore(
     return registries.roots === null ? "" : fromUtf8(await disk.readFile(registries.roots));
   }
 
-  /** Changes one image's record, and those of others where it takes a name from them. */
+  /** Updates or deletes an image's record. Names that it gains are removed from other images. */
   async function change(asked: string, to: (image: ImageRecord) => ImageRecord | null): Promise<StoredImage | null> {
     let changed: ImageRecord | null = null;
     await catalog.update((now) => {
@@ -90,22 +90,22 @@ export async function createImageStore(
     return changed === null ? null : storedImage(content, changed);
   }
 
-  /** Once for all that start at the same time. */
-  function noteUse(id: string): Promise<void> {
-    const note = noting.get(id) ?? (async () => {
+  /** Updates an image's last-used time. Concurrent calls share one write. */
+  function recordUse(id: string): Promise<void> {
+    const note = pendingUseUpdates.get(id) ?? (async () => {
       const now = clock.now();
       await catalog.update(({ images, holds }) => {
         const image = images.find((each) => each.id === id);
         if (image === undefined || now - image.lastUsedAtMs <= useNoteMs) return null;
         return { images: images.map((each) => each === image ? { ...image, lastUsedAtMs: now } : each), holds };
       });
-    })().finally(() => noting.delete(id));
-    noting.set(id, note);
+    })().finally(() => pendingUseUpdates.delete(id));
+    pendingUseUpdates.set(id, note);
     return note;
   }
 
-  /** Holds the lock only while somebody reads: a stream that nobody begins has nothing to let go. */
-  async function* saved(names: readonly string[]): AsyncGenerator<Uint8Array> {
+  /** Yields the archive. The lock is taken on the first read, so a stream that is never read cannot leak it. */
+  async function* streamArchive(names: readonly string[]): AsyncGenerator<Uint8Array> {
     const lock = await locks.take("content", { shared: true });
     try {
       const now = await catalog.read();
@@ -120,7 +120,7 @@ export async function createImageStore(
     ...createImageMaker(storage, { ...parts, http: parts.network.http, locks, directory, existing, roots }),
     async find(name) {
       const record = lookUp(await catalog.read(), name);
-      return record === null ? null : storedImage(content, await unpacked(record));
+      return record === null ? null : storedImage(content, await ensureUnpacked(record));
     },
     list: async () => (await catalog.read()).images.map((record) => storedImage(content, record)),
     load: async (source: LoadSource, { name } = {}) =>
@@ -148,8 +148,8 @@ export async function createImageStore(
       return tagged ?? missing(nameOrId);
     },
     async save(names) {
-      for (const name of names) await existing(name); // said at once, not in the middle of a file
-      return ReadableStream.from(saved(names));
+      for (const name of names) await existing(name); // Fail before streaming starts.
+      return ReadableStream.from(streamArchive(names));
     },
     history: async (name) => await historyOf(content, await existing(name)),
     async hold(id, path) {
@@ -161,7 +161,7 @@ export async function createImageStore(
         await holds.drop(hold);
         missing(id);
       }
-      if (clock.now() - held.lastUsedAtMs > useNoteMs) await noteUse(image);
+      if (clock.now() - held.lastUsedAtMs > useNoteMs) await recordUse(image);
     },
     collect: async (collectOptions) => await collectImages(storage, { disk, locks }, collectOptions),
   };
@@ -184,9 +184,9 @@ function invalidName(name: string): never {
   throw new ImageError("invalidName", `couldn't parse image name ${JSON.stringify(name)}: invalid reference format`);
 }
 
-/** Null when that was its last tag: a digest alone is what a pull leaves beside it. */
+/** Removes a name from a record. Returns null if no tag remains; digest references alone do not keep an image. */
 function withoutName(image: ImageRecord, name: string | null): ImageRecord | null {
-  if (name === null || !image.names.includes(name)) return null; // it was asked for by id
+  if (name === null || !image.names.includes(name)) return null; // The image was specified by ID.
   const names = image.names.filter((each) => each !== name);
   return names.some((each) => !each.includes("@")) ? { ...image, names } : null;
 }

@@ -8,13 +8,13 @@ import { digestOfBytes, type TestImage } from "./testing.ts";
 import type { ImageStore } from "./types.ts";
 import { unpackerMain } from "./unpacker.ts";
 
-/** Nobody's connection: the registry does not look at it. */
+/** A stub request context, which the registry ignores. */
 const context = { peer: null, remoteAddress: "" } as unknown as RequestContext;
 
 /** Returns the `certs.d` files that allow plain HTTP for a host. */
 export const plainHttp = (host: string) => ({ [`${host}:5000`]: `server = "http://${host}:5000"` });
 
-/** Runs in virtual time: pauses and timeouts take none. */
+/** Registers a test that runs in virtual time, so sleeps and timeouts are instantaneous. */
 export function simulated(name: string, body: (world: World) => Promise<void>): void {
   Deno.test(name, async () => {
     using _tripwires = installTripwires();
@@ -23,7 +23,7 @@ export function simulated(name: string, body: (world: World) => Promise<void>): 
   });
 }
 
-/** A store on a simulated machine, which finds registries at `http://HOST:5000`. */
+/** Creates a store on a simulated host. @param hosts the content of hosts.toml by registry */
 export async function simStore(host: SimHost, hosts: Readonly<Record<string, string>> = {}): Promise<ImageStore> {
   const { platform } = host;
   const archives = createSimArchives();
@@ -43,7 +43,7 @@ export async function simStore(host: SimHost, hosts: Readonly<Record<string, str
   });
 }
 
-/** The built-in registry on a simulated host, `around` which a test may put what real ones do. */
+/** Serves the built-in registry on a simulated host. @param around middleware that imitates real registries */
 export async function simRegistry(
   world: World,
   name: string,
@@ -59,7 +59,7 @@ export async function simRegistry(
   return handler;
 }
 
-/** Pushes as docker does, past what is around the registry. @return the manifest's digest */
+/** Pushes an image directly to the handler, bypassing the middleware. @return the manifest's digest */
 export async function push(
   handler: HttpHandler,
   { name, layers, config = {}, architecture = "amd64" }: TestImage,

@@ -10,7 +10,7 @@ import type { TarEntry } from "./tar/types.ts";
 import type { ImageStore } from "./types.ts";
 import { concatBytes } from "../../base/bytes.ts";
 
-/** An entry and, for a file, what is in it. */
+/** A tar entry, with its content if it is a file. */
 export type TestFile = Partial<TarEntry> & { readonly path: string; readonly text?: string };
 
 export function tarOf(files: readonly TestFile[]): Uint8Array<ArrayBuffer> {
@@ -36,7 +36,7 @@ export interface TestImage {
   readonly architecture?: string;
 }
 
-/** As `docker save` wrote it before version 25. */
+/** Builds an archive in the format of `docker save` before version 25. */
 export function dockerArchive({ name, layers, config = {}, architecture }: TestImage): Uint8Array<ArrayBuffer> {
   const document = JSON.stringify({
     architecture: architecture ?? machine.architecture,
@@ -68,7 +68,7 @@ export const machine = { os: "linux", architecture: Deno.build.arch === "aarch64
 
 type OpenStore = (change?: Pick<ImageStoreOptions, "layers">) => Promise<ImageStore & ImageMaker>;
 
-/** A store on this machine's disk; its directory goes with it. */
+/** Runs `body` with a store in a temporary directory on the real disk. */
 export async function withStore(
   body: (store: ImageStore & ImageMaker, directory: string, open: OpenStore) => Promise<void>,
   settings: Partial<RegistrySettings> = {},

@@ -1,30 +1,30 @@
 /** The defaults with which a container of the image starts. */
 export interface ImageConfig {
-  /** `KEY=value` */
+  /** Entries of the form `KEY=value`. */
   readonly env: readonly string[];
   readonly entrypoint: readonly string[];
   readonly cmd: readonly string[];
-  /** "" for the root directory. */
+  /** Empty means the root directory. */
   readonly workingDir: string;
-  /** "" for root, `nginx`, `1000:1000`. */
+  /** A user such as `nginx` or `1000:1000`. Empty means root. */
   readonly user: string;
-  /** `SIGQUIT`, `3`, or "" for SIGTERM. */
+  /** A signal such as `SIGQUIT` or `3`. Empty means SIGTERM. */
   readonly stopSignal: string;
-  /** `80/tcp` */
+  /** Ports such as `80/tcp`. */
   readonly exposedPorts: readonly string[];
   readonly volumes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
 }
 
 export interface StoredImage {
-  /** `sha256:...` of its configuration, as docker and Kubernetes count images. */
+  /** The digest of the configuration, which Docker and Kubernetes use as the image ID. */
   readonly id: string;
-  /** In full: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`. Empty: nothing asks for it any more. */
+  /** Full references such as `docker.io/library/nginx:1.27` or `...@sha256:...`. Empty for a dangling image. */
   readonly names: readonly string[];
   /** The size of the image's blobs as they are transferred, compressed or not. */
   readonly sizeBytes: number;
   readonly config: ImageConfig;
-  /** Absolute directories for overlayfs, the lowest first: siblings with short names. */
+  /** The absolute overlayfs lower directories, lowest first. They share one parent and have short names. */
   readonly layers: readonly string[];
   readonly createdAtMs: number;
   readonly lastUsedAtMs: number;
@@ -34,18 +34,18 @@ export interface StoredImage {
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;
-  /** A refresh token in the place of both. */
+  /** A refresh token, used instead of the username and password. */
   readonly identityToken?: string;
 }
 
-/** How far a pull has come, layers that were there already included. */
+/** The progress of a pull. Layers that were already stored count as done. */
 export interface PullProgress {
   readonly doneBytes: number;
   readonly totalBytes: number;
 }
 
 export interface PullOptions {
-  /** Tried one after the other, then none. */
+  /** The credentials to try in order, before falling back to anonymous access. */
   readonly credentials?: readonly RegistryCredentials[];
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: PullProgress) => void;
@@ -53,7 +53,7 @@ export interface PullOptions {
 
 export type PushOptions = Omit<PullOptions, "credentials">;
 
-/** One step of an image's making, the oldest first. */
+/** One build step in an image's history, which is ordered oldest first. */
 export interface HistoryStep {
   readonly createdAtMs: number;
   readonly createdBy: string;
@@ -63,11 +63,11 @@ export interface HistoryStep {
 }
 
 export interface CollectOptions {
-  /** Images go, the longest unused first, until all that is left takes no more of the disk. */
+  /** Images are removed, least recently used first, until their disk usage is at most this. */
   readonly maxBytes: number;
   /** An image that was pulled, loaded or held within this time is kept, whatever its size. */
   readonly minAgeMs: number;
-  /** Ids that stay, beside those that {@linkcode ImageStore.hold} keeps. */
+  /** The IDs of images to keep, in addition to those protected by {@linkcode ImageStore.hold}. */
   readonly inUse: ReadonlySet<string>;
 }
 
@@ -77,42 +77,47 @@ export interface Collected {
 }
 
 /**
- * The images of a machine's user, shared by every process that opens the same directory. Calls may come at once, from any
- * of them; what is found is whole. All reject with {@linkcode ImageError}.
+ * One user's images, shared by all processes that open the same directory. Concurrent calls are safe and never see a
+ * partial image. All methods reject with {@linkcode ImageError}.
  */
 export interface ImageStore {
   /** Finds an image by name, by ID, or by the first digits of an ID. Returns null if there is none. */
   find(name: string): Promise<StoredImage | null>;
-  /** Asks the registry what the name means now, and fetches what is missing. */
+  /** Resolves the name at the registry and downloads any missing blobs. */
   pull(name: string, options?: PullOptions): Promise<StoredImage>;
-  /** Sends it to the registry that its name names, with what the user has logged in with. @return the manifest's digest */
+  /** Pushes an image to the registry in its name, using saved credentials. @return the manifest's digest */
   push(name: string, options?: PushOptions): Promise<string>;
   list(): Promise<StoredImage[]>;
   /**
-   * Removes names, and with its last tag the image; an ID removes the image with all its names. Layers that are held
-   * stay until they are released. If one name is unknown, none is removed.
+   * Removes names; an image is deleted with its last tag, or when specified by ID. Held layers stay until they are
+   * released. If any name is unknown, nothing is removed.
    */
   remove(...namesOrIds: string[]): Promise<void>;
-  /** Gives an image another name, which whoever has it loses. */
+  /** Adds a name to an image, removing that name from any other image. */
   tag(nameOrId: string, name: string): Promise<StoredImage>;
-  /** A `docker save` archive or an OCI layout: a tar stream, compressed or not, or a layout's directory. */
+  /** Loads a `docker save` archive or an OCI layout from a tar stream (optionally compressed) or a directory. */
   load(
     source: ReadableStream<Uint8Array> | { readonly directory: string },
-    /** `name`, in full, takes the place of all names in the archive. */
+    /** `name` is a full reference that replaces all names in the archive. */
     options?: { readonly name?: string },
   ): Promise<StoredImage[]>;
-  /** One archive that is both: what `docker load` takes and an OCI layout. */
+  /** Returns an archive that is valid both for `docker load` and as an OCI layout. */
   save(names: readonly string[]): Promise<ReadableStream<Uint8Array>>;
   history(name: string): Promise<HistoryStep[]>;
-  /** The image stays while `path`, a container's directory say, is there: holders outlive their processes. */
+  /** Protects an image while `path`, such as a container's directory, exists. The hold survives this process. */
   hold(id: string, path: string): Promise<void>;
   collect(options: CollectOptions): Promise<Collected>;
 }
 
 /**
- * `invalidName`: not a reference. `notFound`: neither here nor there. `unauthorized`: the registry wants other credentials.
- * `unreachable`: nobody answered. `noMatch`: there, but not for this machine. `damaged`: not what its digest says.
- * `invalid`: not an image, or of a kind that nobody makes any more. `noSpace`: the disk is full.
+ * - `invalidName`: not a valid image reference.
+ * - `notFound`: absent locally or in the registry.
+ * - `unauthorized`: the registry rejected the credentials.
+ * - `unreachable`: the connection failed.
+ * - `noMatch`: not available for this platform.
+ * - `damaged`: the content does not match its digest.
+ * - `invalid`: not an image, or in an obsolete format.
+ * - `noSpace`: the disk is full.
  */
 export type ImageErrorKind =
   | "invalidName"

@@ -12,7 +12,7 @@ export interface UnpackedLayer {
   readonly diffId: string;
   /** The total size of all files. */
   readonly sizeBytes: number;
-  /** Directories that it writes into and says nothing of, each before those in it. */
+  /** The directories that have contents but no entry in the archive, parents first. */
   readonly implied: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export async function* readPieces(disk: Disk, path: string, start = 0, end = Inf
   }
 }
 
-/** A layer's file into an empty directory. @throws {TarError | DiskError} */
+/** Extracts a layer's blob into an empty directory. @throws {TarError | DiskError} */
 export async function unpackLayer(
   { disk, archives }: { readonly disk: Disk; readonly archives: Archives },
   { blob, directory }: { readonly blob: string; readonly directory: string },
@@ -54,7 +54,7 @@ export async function unpackLayer(
     }
     reader.finish();
     writer.finish();
-    tree.sync(); // the layer gets its name next, which must not outlive its content
+    tree.sync(); // The content must be durable before the directory is renamed.
     return { diffId: digestOf(hash), sizeBytes: writer.sizeBytes, implied: writer.implied };
   } catch (error) {
     if (error instanceof TarError || error instanceof DiskError) throw error;

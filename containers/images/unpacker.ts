@@ -8,8 +8,8 @@ import { ImageError } from "./types.ts";
 import { type UnpackedLayer, unpackLayer } from "./unpack.ts";
 
 /**
- * Layers are unpacked by a program of their own: seconds of work, file after file, that nobody's event loop waits for, and
- * that is gone with its memory when it is done. It reads a request a line and answers each with a line, both JSON.
+ * The subprocess that unpacks layers. Unpacking takes seconds of synchronous work, so a separate process keeps the
+ * event loop free and releases the memory afterwards. The protocol is one JSON line per request and per response.
  */
 export interface UnpackerProgram {
   readonly program: string;
@@ -18,7 +18,7 @@ export interface UnpackerProgram {
 }
 
 export interface UnpackRequest {
-  /** Absolute paths: a layer's file, and an empty directory. */
+  /** The absolute path of the layer's blob. `directory` is absolute too, and must be empty. */
   readonly blob: string;
   readonly directory: string;
 }
@@ -37,7 +37,7 @@ export class Unpackers {
     this.#program = program;
   }
 
-  /** Several at once run side by side; whoever calls bounds them. @throws {ImageError} */
+  /** Unpacks a layer. Concurrent calls each get a process, so the caller must limit them. @throws {ImageError} */
   async unpack(request: UnpackRequest, signal?: AbortSignal): Promise<UnpackedLayer> {
     signal?.throwIfAborted();
     const unpacker = this.#idle.pop() ?? new Unpacker(this.#processes, this.#program);
@@ -67,22 +67,23 @@ export class Unpackers {
 class Unpacker {
   readonly #child: ChildProcess;
   readonly #requests: WritableStreamDefaultWriter<Uint8Array> | null;
-  readonly #answers: AsyncGenerator<string>;
-  readonly #complaints: Promise<string>;
+  readonly #responses: AsyncGenerator<string>;
+  readonly #stderr: Promise<string>;
 
   constructor(processes: Processes, { program, args, env }: UnpackerProgram) {
     this.#child = processes.spawn(program, { args, env, cwd: "/", stdin: "piped" });
     this.#requests = this.#child.stdin?.getWriter() ?? null;
-    this.#answers = linesOf(this.#child.stdout);
-    this.#complaints = Array.fromAsync(linesOf(this.#child.stderr)).then((lines) => lines.join(" "));
+    this.#responses = linesOf(this.#child.stdout);
+    this.#stderr = Array.fromAsync(linesOf(this.#child.stderr)).then((lines) => lines.join(" "));
   }
 
   async ask(request: UnpackRequest): Promise<UnpackedLayer> {
-    await this.#requests?.write(utf8(`${JSON.stringify(request)}\n`)).catch(() => {}); // its end shows below
-    const { value, done } = await this.#answers.next();
+    // If the process has exited, that is reported below.
+    await this.#requests?.write(utf8(`${JSON.stringify(request)}\n`)).catch(() => {});
+    const { value, done } = await this.#responses.next();
     if (!done) return answerOf(value);
     const { code } = await this.#child.exited;
-    throw new ImageError("failed", `the layer unpacker exited with ${code}: ${await this.#complaints}`);
+    throw new ImageError("failed", `the layer unpacker exited with ${code}: ${await this.#stderr}`);
   }
 
   kill(): void {
@@ -91,8 +92,8 @@ class Unpacker {
 
   async end(): Promise<void> {
     await this.#requests?.close().catch(() => {});
-    for await (const _ of this.#answers);
-    await Promise.all([this.#complaints, this.#child.exited]);
+    for await (const _ of this.#responses);
+    await Promise.all([this.#stderr, this.#child.exited]);
   }
 }
 
@@ -116,7 +117,7 @@ function answerOf(line: string): UnpackedLayer {
   throw new ImageError(kind, textOf(answer.message));
 }
 
-/** The program itself. */
+/** The entry point of the unpacker subprocess. */
 export async function unpackerMain(
   parts: { readonly disk: Disk; readonly archives: Archives },
   stdin: ReadableStream<Uint8Array>,

@@ -69,7 +69,7 @@ export function containerList(
         connectStreams: () => streams.connect(steps),
       });
       closeFrom(steps, launcherFd + 1);
-      // In a shared PID namespace, other processes must not reach this one's file descriptors through /proc.
+      // In a shared PID namespace, other processes must not reach this process's file descriptors through /proc.
       if (spec.pidNamespace !== "own" && !host.hasSingleId) steps.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0);
       execProgram(steps, spec, { host });
     });
@@ -105,10 +105,7 @@ function watchLauncher(steps: Steps): void {
   steps.may("close", process);
 }
 
-/**
- * Kills the container when the launcher exits. PR_SET_PDEATHSIG would not do: it is cleared when the program changes
- * its user.
- */
+/** Kills the container when the launcher exits. PR_SET_PDEATHSIG is unsuitable, because a UID change clears it. */
 function killWithLauncher(steps: Steps, pid: Call): void {
   const readable = 1; // POLLIN on a pidfd means that the process has exited
   steps.thread("watch the launcher", () => {

@@ -14,7 +14,7 @@ const aliases: ReadonlyMap<string, string> = new Map([
   ["readwrite", "rw"],
 ]);
 
-/** The value of `RUN --mount`. @returns a text for what is wrong with it */
+/** Parses the value of `RUN --mount`. @returns the mount, or an error message */
 export function parseMount(text: string): RunMount | string {
   const { type: kind = "bind", ...options } = Object.fromEntries(
     text.split(",").filter((option) => option !== "").map((option): Pair => {

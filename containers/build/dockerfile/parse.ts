@@ -15,7 +15,7 @@ import type {
 } from "./types.ts";
 import { splitWords } from "./words.ts";
 
-/** @throws {BuildError} with the line, and what to write instead */
+/** Parses a Dockerfile. @throws {BuildError} with the line number and a suggested fix */
 export function parseDockerfile(text: string): Dockerfile {
   const { escape, statements } = readStatements(text);
   const notes: string[] = [];
@@ -52,7 +52,7 @@ const keywords = [
 ];
 const notOnBuild = ["FROM", "MAINTAINER", "ONBUILD"];
 
-/** Parses an ONBUILD instruction that a base image has stored. @param line to blame @throws {BuildError} */
+/** Parses an ONBUILD instruction of a base image. @param line the line to report in errors @throws {BuildError} */
 export function parseTrigger(trigger: string, line: number): Instruction {
   try {
     const { statements, escape } = readStatements(trigger);
@@ -128,7 +128,13 @@ class Reader {
         if (!["", "sandbox"].includes(this.#flag("security"))) {
           this.fail("RUN --security is not supported: containers of a build have the usual rights: leave it out");
         }
-        return { kind: "run", command: this.#command(), heredocs, mounts: this.#mounts(), isAlone: this.#isAlone() };
+        return {
+          kind: "run",
+          command: this.#command(),
+          heredocs,
+          mounts: this.#mounts(),
+          isAlone: this.#isNetworkDisabled(),
+        };
       case "COPY":
         return { kind: "copy", ...this.#copy() };
       case "ADD":
@@ -158,7 +164,7 @@ class Reader {
     }
   }
 
-  /** Read now, and not by somebody who builds on the image. */
+  /** Returns the ONBUILD trigger, validated here so that errors do not surface in a derived image's build. */
   #trigger(): string {
     const { rest, line, heredocs } = this.#statement;
     const trigger = rest + heredocs.map(({ name, content }) => `\n${content}${name}`).join("");
@@ -166,7 +172,7 @@ class Reader {
     return trigger;
   }
 
-  /** Taken once: what is left at the end is not known. */
+  /** Consumes a flag and returns its value. Flags left unconsumed are reported as unsupported. */
   #flag(name: string): string {
     const [value = "", ...others] = this.#allOf(name);
     if (others.length > 0) this.fail(`--${name} is given twice`);
@@ -212,7 +218,7 @@ class Reader {
     });
   }
 
-  /** `A=1 B=2`, or the old `A all the rest`. */
+  /** Parses `A=1 B=2`, or the legacy form `A rest of the line`. */
   #pairs(): Pair[] {
     const { keyword, rest } = this.#statement;
     const words = splitWords(rest, this.#escape);
@@ -234,30 +240,30 @@ class Reader {
     const words = readTexts(rest) ?? splitWords(rest, this.#escape);
     const target = words.at(-1) ?? "";
     if (words.length < 2) this.fail(`${keyword} takes what to copy, and where to: ${keyword} . /app`);
-    this.#flag("link"); // says how it may be cached
+    this.#flag("link"); // Ignored: it only affects caching.
     return {
       sources: words.slice(0, -1),
       target,
       from: keyword === "COPY" ? this.#flag("from") : "",
       chown: this.#flag("chown"),
       chmod: this.#flag("chmod"),
-      parents: keyword === "COPY" && this.#choice("parents") === true,
+      parents: keyword === "COPY" && this.#booleanFlag("parents") === true,
       exclude: this.#allOf("exclude"),
       checksum: keyword === "ADD" ? this.#flag("checksum") : "",
-      unpack: keyword === "ADD" ? this.#choice("unpack") : false,
+      unpack: keyword === "ADD" ? this.#booleanFlag("unpack") : false,
       heredocs,
     };
   }
 
-  /** `--unpack`, `--unpack=false`; null: it is not there. */
-  #choice(name: string): boolean | null {
+  /** Consumes a boolean flag such as `--unpack` or `--unpack=false`. Returns null if it is absent. */
+  #booleanFlag(name: string): boolean | null {
     if (!this.#flags.has(name)) return null;
     const value = this.#flag(name).toLowerCase();
     if (!["", "true", "false"].includes(value)) this.fail(`--${name}=${value}: it is true or false`);
     return value !== "false";
   }
 
-  #isAlone(): boolean {
+  #isNetworkDisabled(): boolean {
     const network = this.#flag("network");
     if (!["", "default", "host", "none"].includes(network)) {
       this.fail(`RUN --network=${network}: it is default, host or none`);

@@ -3,22 +3,22 @@ import { BuildError } from "../errors.ts";
 import { maxDockerfileLength, maxInstructions } from "../limits.ts";
 import { removeQuotes, splitWords } from "./words.ts";
 
-/** Text that stands below an instruction, up to a line with its name: `COPY <<EOF /motd`. */
+/** A here-document, such as the text that follows `COPY <<EOF /motd`. */
 export interface Heredoc {
   readonly name: string;
-  /** As it stands, with its last line break. */
+  /** The verbatim text, including the final newline. */
   readonly content: string;
-  /** `<<-`: tabs at the beginning of lines do not count. */
+  /** True for `<<-`, which strips leading tabs from each line. */
   readonly chomp: boolean;
   /** Whether variables in the text are expanded, as they are if its delimiter is not quoted. */
   readonly expand: boolean;
 }
 
-/** One instruction, its lines joined. */
+/** One instruction, with its continuation lines joined. */
 export interface Statement {
-  /** Where it begins, counted from 1. */
+  /** The 1-based number of its first line. */
   readonly line: number;
-  /** In capitals. */
+  /** The instruction name in upper case. */
   readonly keyword: string;
   readonly flags: readonly Flag[];
   /** The text after the keyword and the flags. */
@@ -28,7 +28,7 @@ export interface Statement {
 
 export interface Flag {
   readonly name: string;
-  /** "" for a flag alone. */
+  /** Empty for a flag without a value. */
   readonly value: string;
 }
 
@@ -40,7 +40,7 @@ export interface Statements {
 
 const withHeredocs = new Set(["ADD", "COPY", "RUN"]);
 
-/** The outermost form of a Dockerfile: lines, comments, directives. @throws {BuildError} */
+/** Splits a Dockerfile into statements, handling continuations, comments and directives. @throws {BuildError} */
 export function readStatements(text: string): Statements {
   if (text.length > maxDockerfileLength) throw new BuildError(1, "the Dockerfile is larger than 1 MiB");
   const lines = text.replace(/^\ufeff/, "").split("\n").map((line) => line.endsWith("\r") ? line.slice(0, -1) : line);
@@ -51,13 +51,13 @@ export function readStatements(text: string): Statements {
     if (first === "" || first.startsWith("#")) continue;
     const line = at;
     const parts: string[] = [];
-    let joined = joinedTo(first, escape);
+    let joined = stripContinuation(first, escape);
     parts.push(joined ?? first);
     while (joined !== null && at < lines.length) {
       const next = lines[at++] ?? "";
-      // Comments and empty lines do not end what goes on.
+      // Comments and blank lines do not end a continued instruction.
       if (next.trim() === "" || next.trimStart().startsWith("#")) continue;
-      joined = joinedTo(next, escape);
+      joined = stripContinuation(next, escape);
       parts.push(joined ?? next);
     }
     const whole = parts.join("").trim();
@@ -71,7 +71,7 @@ export function readStatements(text: string): Statements {
   return { escape, statements };
 }
 
-/** Directives stand before everything else: `# escape=`, `# syntax=` and `# check=`, the last two of which ask nothing of us. */
+/** Returns the escape character set by the leading parser directives. `# syntax=` and `# check=` are ignored. */
 function escapeOf(lines: readonly string[]): string {
   const seen = new Map<string, string>();
   for (const [index, line] of lines.entries()) {
@@ -87,8 +87,8 @@ function escapeOf(lines: readonly string[]): string {
   return seen.get("escape") ?? "\\";
 }
 
-/** The line without the character that joins it to the next one; null: it ends here. Two of them are one of the text's. */
-function joinedTo(line: string, escape: string): string | null {
+/** Strips the line continuation character, or returns null if there is none. A doubled one is literal. */
+function stripContinuation(line: string, escape: string): string | null {
   let end = line.length;
   while (end > 0 && (line[end - 1] === " " || line[end - 1] === "\t")) end--;
   return line[end - 1] !== escape || line[end - 2] === escape ? null : line.slice(0, end - 1);
@@ -135,7 +135,7 @@ function readHeredocs(
   return { heredocs, next };
 }
 
-/** Null: the word is none. */
+/** Parses a heredoc marker such as `<<EOF`. Returns null for any other word. */
 export function heredocOf(word: string, escape: string): Omit<Heredoc, "content"> | null {
   const [, dash = "", written = ""] = /^\d*<<(-?)([^<]+)$/.exec(word) ?? [];
   const name = removeQuotes(written, escape);
@@ -146,7 +146,7 @@ export function withoutTabs(content: string): string {
   return content.replaceAll(/^\t+/gm, "");
 }
 
-/** `["a", "b"]`; null: it is no such list, and means what it says. */
+/** Parses a JSON array of strings such as `["a", "b"]`. Returns null for any other text. */
 export function readTexts(text: string): string[] | null {
   if (!text.startsWith("[")) return null;
   const value = tryParseJson(text);

@@ -39,7 +39,7 @@ function segmentsOf(pattern: string): Segment[] {
   return segments;
 }
 
-/** @param start where the first segment fits @return -1 when the others do not follow */
+/** Returns the end of a match whose first segment is at `start`, or -1 if the other segments do not match. */
 function endOfMatch(text: readonly string[], segments: readonly Segment[], start: number, isLongest: boolean): number {
   let end = start;
   for (const [index, segment] of segments.entries()) {

@@ -1,10 +1,10 @@
 import type { Heredoc } from "./statements.ts";
 
-/** A Dockerfile as it is meant. Words are as they stand: what variables say is known when a stage comes to them. */
+/** A parsed Dockerfile. Variables are left unexpanded until their stage is built. */
 export interface Dockerfile {
   /** The escape character. */
   readonly escape: string;
-  /** `ARG` before the first `FROM`. */
+  /** The `ARG` instructions before the first `FROM`. */
   readonly args: readonly Argument[];
   readonly stages: readonly Stage[];
   /** Warnings about probable mistakes. */
@@ -13,11 +13,11 @@ export interface Dockerfile {
 
 export interface Stage {
   readonly line: number;
-  /** The image or stage that it begins with. */
+  /** The base image or stage. */
   readonly from: string;
-  /** `linux/arm64`; "": this machine's. */
+  /** A platform such as `linux/arm64`; "" means the host's. */
   readonly platform: string;
-  /** "" when it has none. */
+  /** Empty for an unnamed stage. */
   readonly name: string;
   readonly instructions: readonly Instruction[];
 }
@@ -25,7 +25,7 @@ export interface Stage {
 export interface Argument {
   readonly line: number;
   readonly name: string;
-  /** Null: it has no value of its own. */
+  /** The default value, or null if there is none. */
   readonly value: string | null;
 }
 
@@ -48,23 +48,23 @@ export interface CopyInstruction {
   readonly kind: "copy" | "add";
   readonly sources: readonly string[];
   readonly target: string;
-  /** A stage or an image; "": the directory that is built. */
+  /** The source stage or image; "" means the build context. */
   readonly from: string;
   /** The digest that ADD demands of a download, `sha256:...`; "" accepts any content. */
   readonly checksum: string;
-  /** Whether archives become what is in them; null: those that need not be fetched, by ADD. */
+  /** Whether to extract archives. Null selects ADD's default: local archives only. */
   readonly unpack: boolean | null;
   readonly chown: string;
   readonly chmod: string;
-  /** Each source keeps the directories that lead to it. */
+  /** Whether to preserve the parent directories of each source (`--parents`). */
   readonly parents: boolean;
-  /** Patterns of what is left out. */
+  /** Patterns of files to skip. */
   readonly exclude: readonly string[];
   readonly heredocs: readonly Heredoc[];
 }
 
 export interface Healthcheck {
-  /** As docker writes it: `["CMD-SHELL", "..."]`, `["NONE"]`. */
+  /** The test in Docker's format: `["CMD-SHELL", "..."]` or `["NONE"]`. */
   readonly test: readonly string[];
   /** `Interval`, `Timeout` and so on, in nanoseconds, and `Retries`. */
   readonly numbers: Readonly<Record<string, number>>;
@@ -73,7 +73,7 @@ export interface Healthcheck {
 export type Instruction =
   & {
     readonly line: number;
-    /** For people: keyword and what follows it. */
+    /** The instruction's source text, for display. */
     readonly text: string;
   }
   & (
@@ -84,7 +84,7 @@ export type Instruction =
       readonly command: Command;
       readonly heredocs: readonly Heredoc[];
       readonly mounts: readonly RunMount[];
-      /** Without any network but its own loopback. */
+      /** True for `--network=none`: the command gets only a loopback interface. */
       readonly isAlone: boolean;
     }
     | CopyInstruction
@@ -93,6 +93,6 @@ export type Instruction =
     | { readonly kind: "shell"; readonly argv: readonly string[] }
     | { readonly kind: "expose" | "volume"; readonly words: readonly string[] }
     | { readonly kind: "healthcheck"; readonly check: Healthcheck }
-    /** An instruction for stages that begin with this image, as it stands. */
+    /** An unparsed instruction to run in stages that use this image as their base. */
     | { readonly kind: "onbuild"; readonly trigger: string }
   );

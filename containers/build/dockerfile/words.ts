@@ -1,7 +1,7 @@
 import { maxNesting, maxPatternLength, maxWordLength } from "../limits.ts";
 import { splitAtPattern, trimPattern } from "./string_patterns.ts";
 
-/** Words as Dockerfiles have them: a shell's quotes and variables, and nothing else of a shell. */
+/** Thrown for invalid quoting or variable syntax in a Dockerfile word. */
 
 export class WordError extends Error {
   override readonly name = "WordError";
@@ -9,7 +9,7 @@ export class WordError extends Error {
 
 const isBlank = (character: string | undefined) => character !== undefined && /\s/.test(character);
 
-/** Parts between blanks that are not quoted, as they stand. @param limit of how many; the rest is not looked at */
+/** Splits text at unquoted whitespace, keeping quotes and escapes. @param limit the maximum number of words */
 export function splitWords(text: string, escape: string, limit = Infinity): string[] {
   const words: string[] = [];
   let [start, quote] = [-1, ""];
@@ -33,14 +33,14 @@ export function splitWords(text: string, escape: string, limit = Infinity): stri
 export type Lookup = (name: string) => string | undefined;
 
 /**
- * Without its quotes, and with the values of its variables.
- * @param options.keepsQuotes quotes are ordinary characters, as in a heredoc @throws {WordError}
+ * Removes the quotes from a word and expands its variables.
+ * @param options.keepsQuotes treats quotes as ordinary characters, as in a heredoc @throws {WordError}
  */
 export function expand(word: string, escape: string, lookup: Lookup, { keepsQuotes = false } = {}): string {
   return new Expander(word, escape, lookup, keepsQuotes).all();
 }
 
-/** Without its quotes; dollars stay what they are. */
+/** Removes the quotes from a word without expanding variables. */
 export function removeQuotes(word: string, escape: string): string {
   let [text, quote] = ["", ""];
   for (let at = 0; at < word.length; at++) {
@@ -75,8 +75,8 @@ class Expander {
   }
 
   /**
-   * @param end a character that ends it, which is passed; "": the end of the word
-   * @param escaped put before each character that was escaped
+   * Expands the text up to and including the terminator `end`; "" means the end of the word.
+   * @param escaped a prefix to emit before each escaped character
    */
   #until(end: string, escaped = ""): string {
     let text = "";
@@ -118,7 +118,7 @@ class Expander {
     throw new WordError(`${this.#word.slice(0, 80)}: the other " is missing`);
   }
 
-  /** After its dollar. */
+  /** Expands the variable reference whose `$` was just consumed. */
   #variable(): string {
     if (this.#word[this.#at] !== "{") {
       const name = this.#name();
@@ -130,23 +130,23 @@ class Expander {
     const value = this.#lookup(name);
     let modifier = this.#word[this.#at++] ?? "";
     if (modifier === "}") return value ?? "";
-    if (["#", "%", "/"].includes(modifier)) return this.#edited(value ?? "", modifier);
-    const mustSayMore = modifier === ":";
-    if (mustSayMore) modifier = this.#word[this.#at++] ?? "";
+    if (["#", "%", "/"].includes(modifier)) return this.#applyPattern(value ?? "", modifier);
+    const treatsEmptyAsUnset = modifier === ":";
+    if (treatsEmptyAsUnset) modifier = this.#word[this.#at++] ?? "";
     if (!["-", "+", "?"].includes(modifier)) {
       const how = modifier === "" ? "a } is missing" : "write ${X}, ${X:-otherwise} or ${X:+instead}";
-      throw new WordError(`\${${name}${mustSayMore ? ":" : ""}${modifier}: ${how}`);
+      throw new WordError(`\${${name}${treatsEmptyAsUnset ? ":" : ""}${modifier}: ${how}`);
     }
     const word = this.#nested("}");
-    const isThere = value !== undefined && !(mustSayMore && value === "");
-    if (modifier === "-") return isThere ? value : word;
-    if (modifier === "+") return isThere ? word : "";
-    if (isThere) return value;
+    const isSet = value !== undefined && !(treatsEmptyAsUnset && value === "");
+    if (modifier === "-") return isSet ? value : word;
+    if (modifier === "+") return isSet ? word : "";
+    if (isSet) return value;
     throw new WordError(`${name}: ${word === "" ? "it has no value" : word}`);
   }
 
-  /** After `${X#`, `${X%` or `${X/`. */
-  #edited(value: string, modifier: string): string {
+  /** Applies the pattern operation that follows `${X#`, `${X%` or `${X/`. */
+  #applyPattern(value: string, modifier: string): string {
     const isDoubled = this.#word[this.#at] === modifier;
     if (isDoubled) this.#at++;
     if (modifier !== "/") return trimPattern(value, modifier.repeat(isDoubled ? 2 : 1), this.#pattern("}"));

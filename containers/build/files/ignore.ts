@@ -5,9 +5,9 @@ import { cleaned, join, type SourceFiles } from "./source.ts";
 
 interface Rule {
   readonly matches: Matcher;
-  /** `!pattern`: comes back. */
+  /** True for `!pattern`, which re-includes files. */
   readonly isException: boolean;
-  /** Before the first wildcard. */
+  /** The path components before the first wildcard. */
   readonly fixed: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export class Ignored {
     });
   }
 
-  /** A pattern that fits a directory fits all that is in it. */
+  /** Returns whether a path is ignored. A pattern that matches a directory also matches its contents. */
   has(path: string): boolean {
     let isIgnored = false;
     const parts = path.split("/");
@@ -41,7 +41,7 @@ export class Ignored {
     return isIgnored;
   }
 
-  /** Something in a directory that is ignored itself may come back. */
+  /** Returns whether a `!pattern` rule could re-include something inside an ignored directory. */
   mayHoldExceptions(path: string): boolean {
     const parts = path.split("/");
     return this.#rules.some(({ isException, fixed }) => {
@@ -50,16 +50,16 @@ export class Ignored {
   }
 }
 
-/** A directory as if what is ignored were not there. */
+/** Returns a view of `files` that hides the ignored paths. */
 export function without(ignored: Ignored, files: SourceFiles): SourceFiles {
-  const isSeen = (path: string): boolean => {
+  const isVisible = (path: string): boolean => {
     if (path === "" || !ignored.has(path)) return true;
     if (!ignored.mayHoldExceptions(path) || files.stat(path)?.kind !== "directory") return false;
-    return files.list(path).some((name) => isSeen(join(path, name)));
+    return files.list(path).some((name) => isVisible(join(path, name)));
   };
   return {
-    stat: (path) => isSeen(path) ? files.stat(path) : null,
-    list: (path) => files.list(path).filter((name) => isSeen(join(path, name))),
+    stat: (path) => isVisible(path) ? files.stat(path) : null,
+    list: (path) => files.list(path).filter((name) => isVisible(join(path, name))),
     readLink: (path) => files.readLink(path),
     readExtended: (path) => files.readExtended(path),
     read: (path, offset, length) => files.read(path, offset, length),

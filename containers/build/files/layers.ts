@@ -11,13 +11,13 @@ export function isOpaque(attributes: ReadonlyMap<string, Uint8Array>): boolean {
   return opaqueNames.some((name) => attributes.has(name));
 }
 
-/** Layers as overlayfs shows them, without a mount: so that images can be made by whoever may not mount. */
+/** A merged view of layers with overlayfs semantics. It needs no mount, so builds can be unprivileged. */
 export class LayeredFiles implements SourceFiles {
   readonly #layers: readonly FileTree[];
   /** For each directory, the layers whose entries are visible in it. */
-  readonly #holders = new Map<string, readonly FileTree[]>();
+  readonly #layersByDirectory = new Map<string, readonly FileTree[]>();
 
-  /** @param layers the uppermost first; whoever opened them closes them */
+  /** @param layers the layers, uppermost first; the caller closes them */
   constructor(layers: readonly FileTree[]) {
     this.#layers = layers;
   }
@@ -28,7 +28,7 @@ export class LayeredFiles implements SourceFiles {
 
   list(path: string): string[] {
     const names = new Set<string>();
-    for (const layer of this.#holdersOf(path)) for (const name of layer.list(path)) names.add(name);
+    for (const layer of this.#layersOfDirectory(path)) for (const name of layer.list(path)) names.add(name);
     return [...names].filter((name) => this.stat(path === "" ? name : `${path}/${name}`) !== null).sort();
   }
 
@@ -46,27 +46,27 @@ export class LayeredFiles implements SourceFiles {
 
   #top(path: string): { readonly layer: FileTree; readonly entry: TreeEntry } | null {
     const slash = path.lastIndexOf("/");
-    for (const layer of path === "" ? this.#layers : this.#holdersOf(path.slice(0, Math.max(0, slash)))) {
+    for (const layer of path === "" ? this.#layers : this.#layersOfDirectory(path.slice(0, Math.max(0, slash)))) {
       const entry = layer.stat(path);
       if (entry !== null) return isWhiteout(entry) ? null : { layer, entry };
     }
     return null;
   }
 
-  /** None for what is no directory. */
-  #holdersOf(path: string): readonly FileTree[] {
+  /** Returns the layers that contribute entries to a directory; empty if `path` is not a directory. */
+  #layersOfDirectory(path: string): readonly FileTree[] {
     if (path === "") return this.#layers;
-    const known = this.#holders.get(path);
+    const known = this.#layersByDirectory.get(path);
     if (known !== undefined) return known;
     const holders: FileTree[] = [];
-    for (const layer of this.#holdersOf(path.slice(0, Math.max(0, path.lastIndexOf("/"))))) {
+    for (const layer of this.#layersOfDirectory(path.slice(0, Math.max(0, path.lastIndexOf("/"))))) {
       const entry = layer.stat(path);
       if (entry === null) continue;
       if (entry.kind !== "directory") break;
       holders.push(layer);
       if (isOpaque(layer.readExtended(path))) break;
     }
-    this.#holders.set(path, holders);
+    this.#layersByDirectory.set(path, holders);
     return holders;
   }
 }

@@ -5,9 +5,9 @@ import { LayeredFiles } from "./layers.ts";
 import { placeOf } from "./source.ts";
 
 /**
- * The same mounts, at the paths that the image's symbolic links lead to. The launcher creates a missing mount point, but not
- * the missing target of a link, such as /etc/resolv.conf -> ../run/systemd/resolve/stub-resolv.conf.
- * @param layers the uppermost first
+ * Resolves mount targets through the image's symlinks. The launcher creates a missing mount point, but not the missing
+ * target of a link, such as /etc/resolv.conf -> ../run/systemd/resolve/stub-resolv.conf.
+ * @param layers the layers, uppermost first
  */
 export function resolveMountPoints(mounts: readonly MountSpec[], layers: readonly FileTree[]): MountSpec[] {
   const files = new LayeredFiles(layers);

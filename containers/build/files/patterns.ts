@@ -1,8 +1,8 @@
-/** Patterns of file names as Go's `filepath.Match` has them, and `**` of .dockerignore. */
+/** A token of a glob in the syntax of Go's `filepath.Match`, extended with .dockerignore's `**`. */
 
 type Token =
   | { readonly kind: "one"; readonly fits: (character: string) => boolean }
-  /** Any number of characters; of any kind when `deep`, else without a slash. */
+  /** Matches any number of characters, but slashes only if `deep` is set. */
   | { readonly kind: "many"; readonly deep: boolean }
   /** The tokens from here up to `next` are optional. */
   | { readonly kind: "maybe"; readonly next: number };
@@ -13,7 +13,7 @@ export function hasWildcard(pattern: string): boolean {
   return /[*?[\\]/.test(pattern);
 }
 
-/** @param deep `**` stands for directories within each other @return null: a [ without its ] */
+/** Compiles a glob, or returns null for an unclosed `[`. @param deep lets `**` match nested directories */
 export function compilePattern(pattern: string, { deep }: { readonly deep: boolean }): Matcher | null {
   const tokens: Token[] = [];
   const characters = [...pattern];
@@ -66,7 +66,7 @@ function classOf(characters: readonly string[]): (character: string) => boolean 
   };
 }
 
-/** All ways at once, character by character: no pattern takes longer than its length times the path's. */
+/** Matches by NFA simulation, without backtracking, in O(pattern length × path length). */
 function matches(tokens: readonly Token[], path: string): boolean {
   let places = new Set<number>();
   const enter = (into: Set<number>, at: number): void => {

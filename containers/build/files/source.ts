@@ -3,11 +3,11 @@ import type { FileTree, TreeEntry } from "../../../platform/archives.ts";
 import { tarText } from "../../images/tar/writer.ts";
 import { maxLinks } from "../limits.ts";
 
-/** Files to read: a directory of the machine, or what a container would see. Paths as {@linkcode FileTree} has them. */
+/** Read-only access to a host directory or a container's files. Paths are in {@linkcode FileTree} form. */
 export type SourceFiles = Pick<FileTree, "stat" | "list" | "readLink" | "readExtended" | "read">;
 
 export interface Resolved {
-  /** Where the links lead; nothing need be there. */
+  /** The path with symlinks resolved. It may not exist. */
   readonly path: string;
   readonly entry: TreeEntry | null;
 }
@@ -16,7 +16,7 @@ export function join(directory: string, name: string): string {
   return directory === "" || name === "" ? directory + name : `${directory}/${name}`;
 }
 
-/** `./a//b/../c/` is `a`, `c`; nothing leads out. */
+/** Normalizes a path into components: `./a//b/../c/` gives `a`, `c`. `..` cannot escape the root. */
 export function cleaned(path: string): string[] {
   const parts: string[] = [];
   for (const part of pathParts(path)) {
@@ -26,10 +26,7 @@ export function cleaned(path: string): string[] {
   return parts;
 }
 
-/**
- * Where a path leads, its links followed as a program inside would follow them: none leads out, and `..` ends at the root.
- * Null: links that never end.
- */
+/** Resolves symlinks as in a chroot: neither links nor `..` can escape the root. Returns null on a link loop. */
 export function resolve(files: SourceFiles, path: string): Resolved | null {
   const left = pathParts(path).reverse();
   const found: string[] = [];
@@ -55,7 +52,7 @@ export function resolve(files: SourceFiles, path: string): Resolved | null {
   return { path: found.join("/"), entry };
 }
 
-/** Where something that is mounted at a path of the container really lies: links on the way are followed. */
+/** Returns the real location of a mount target in the container, with symlinks resolved. */
 export function placeOf(files: SourceFiles, path: string): string {
   return resolve(files, tarText(path))?.path ?? tarText(path.slice(1));
 }

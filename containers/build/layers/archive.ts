@@ -23,7 +23,7 @@ async function* each(files: SourceFiles, path: string): AsyncGenerator<Uint8Arra
   yield* piecesOf(files, path);
 }
 
-/** Whether ADD unpacks the file. @throws {CopyError} when nobody here can tell */
+/** Returns whether the file is an archive that ADD extracts. @throws {CopyError} for xz and bzip2 */
 export async function isArchive(archives: Archives, files: SourceFiles, path: string): Promise<boolean> {
   const head = files.read(path, 0, blockBytes);
   const magic = [...head.subarray(0, 6)].map((byte) => String.fromCharCode(byte)).join("");
@@ -44,7 +44,7 @@ export async function isArchive(archives: Archives, files: SourceFiles, path: st
     }
     return start.length === blockBytes && isTarHeader(start);
   } catch {
-    return false; // it only begins like one
+    return false; // The magic number matched, but the data does not decompress.
   }
 }
 
@@ -58,14 +58,14 @@ function isTarHeader(block: Uint8Array): boolean {
 }
 
 interface ExtractOptions {
-  /** Where the archive's root goes, without a slash before it. */
+  /** The destination directory, without a leading slash. */
   readonly target: string;
   readonly below: SourceFiles;
   readonly owner: Owner | null;
   readonly latest: number | null;
 }
 
-/** An archive's entries as those of a layer, without the end. @throws {TarError | CopyError} */
+/** Re-encodes an archive as layer entries, without the end-of-archive marker. @throws {TarError | CopyError} */
 export async function* unpackedInto(
   archives: Archives,
   files: SourceFiles,
@@ -74,7 +74,7 @@ export async function* unpackedInto(
 ): AsyncGenerator<Uint8Array> {
   let pieces: Uint8Array[] = [];
   let [written, entry]: [number, TarEntry | null] = [0, null];
-  /** Holes are written out. */
+  /** Fills the holes of a sparse file with zeros. */
   const fill = (to: number) => {
     for (; written < to; written += Math.min(pieceBytes, to - written)) {
       pieces.push(new Uint8Array(Math.min(pieceBytes, to - written)));

@@ -8,14 +8,14 @@ import { itemOf, type LayerItem, opaqueName, whiteoutPrefix } from "./item.ts";
 /**
  * Turns a container's changes into a layer over `below`. The overlay's whiteout devices (0/0) and attributes become the
  * whiteout names that archives use for deleted files.
- * @param mounted paths in the container, below which nothing is its own: what lies there was made to mount on
+ * @param mounted the container's mount points, which are left out of the layer
  */
 export function* changesOf(
   upper: FileTree,
   below: SourceFiles,
   mounted: ReadonlySet<string>,
 ): Generator<LayerItem> {
-  /** Files with several names, by where they lie. */
+  /** Maps the inode of each hard-linked file to the first path at which it was seen. */
   const seen = new Map<string, string>();
 
   function* within(directory: string): Generator<LayerItem> {
@@ -43,7 +43,7 @@ export function* changesOf(
     const before = below.stat(path);
     const inside = within(path);
     const first = inside.next();
-    // Looking for a place to mount on leaves directories that are as they were.
+    // Creating a mount point copies up its parent directories unchanged; those are skipped.
     const isSame = before?.kind === "directory" && before.mode === found.mode && before.uid === found.uid &&
       before.gid === found.gid;
     const hides = before !== null && isOpaque(attributes);

@@ -12,11 +12,11 @@ export interface Owner {
 }
 
 export interface CopyPlan {
-  /** Where to; with a slash at its end a directory. Absolute, and in {@linkcode tarText}. */
+  /** The absolute destination, encoded with {@linkcode tarText}. A trailing slash marks a directory. */
   readonly target: string;
   /** The files that the image has so far. */
   readonly below: SourceFiles;
-  /** Null: as it is. */
+  /** Null keeps the source's owner. */
   readonly owner: Owner | null;
   readonly mode: ModeChange | null;
   /**
@@ -26,11 +26,11 @@ export interface CopyPlan {
   readonly isExcluded: (path: string) => boolean;
 }
 
-/** Something to copy: a file or directory that is there, or a text. */
+/** A source to copy: an existing file or directory, or the text of a heredoc. */
 export type CopySource = {
   readonly files: SourceFiles;
   readonly path: string;
-  /** `--parents`: so many of the path's last parts are kept below the target. */
+  /** For `--parents`: the number of trailing path components to recreate under the target. */
   readonly kept?: number;
 } | {
   readonly name: string;
@@ -58,7 +58,7 @@ export function sourcesOf(files: SourceFiles, pattern: string, { deep = false } 
   };
   for (const [index, part] of parts.entries()) {
     if (deep && part === "**") {
-      // At the end it means all that is in the directory, and a directory is copied whole.
+      // A trailing `**` needs no expansion, because directories are copied recursively.
       if (index < parts.length - 1) found = [...new Set(found.flatMap(below))];
       continue;
     }
@@ -79,16 +79,16 @@ function directoryNames(files: SourceFiles, path: string): string[] {
 }
 
 /**
- * The layer that puts `sources` to their place. Of a directory that is what is in it. Links that the image has on the way are
- * followed, not replaced: `/bin/app` goes to `/usr/bin/app` where `/bin` leads there.
+ * Yields the layer entries that copy `sources` to the target; for a directory, its contents are copied. Symlinks in the
+ * target are followed, not replaced: `/bin/app` becomes `/usr/bin/app` if `/bin` links there.
  */
 export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Generator<LayerItem> {
   const { below, owner, mode } = plan;
   const made = new Set<string>();
   const newOwner = owner ?? { uid: 0, gid: 0 };
 
-  /** Where a path leads in the image. */
-  const placeOf = (path: string): string => resolve(below, path)?.path ?? pathParts(path).join("/");
+  /** Resolves a path through the image's symlinks. */
+  const resolveInImage = (path: string): string => resolve(below, path)?.path ?? pathParts(path).join("/");
   const isDirectory = (path: string) => below.stat(path)?.kind === "directory";
 
   function* parentsOf(path: string): Generator<LayerItem> {
@@ -102,7 +102,7 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
     yield directoryItem(path, newOwner);
   }
 
-  const changed = (item: LayerItem): LayerItem => ({
+  const withOwnerAndMode = (item: LayerItem): LayerItem => ({
     ...item,
     entry: {
       ...item.entry,
@@ -122,15 +122,15 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
         `${textOfTar(from)}: names that begin with ${whiteoutPrefix} are whiteouts in an image`,
       );
     }
-    // A directory over a link to one is what that leads to; anything else takes the link's place.
+    // A directory copied onto a symlink follows the link; any other file replaces the link.
     const place = found.kind === "directory"
-      ? placeOf(to)
-      : join(placeOf(to.slice(0, Math.max(0, to.lastIndexOf("/")))), name);
+      ? resolveInImage(to)
+      : join(resolveInImage(to.slice(0, Math.max(0, to.lastIndexOf("/")))), name);
     if (found.kind === "directory") {
       const item = itemOf(files, from, found, place);
       if (item !== null && place !== "" && !made.has(place)) {
         made.add(place);
-        yield changed(item);
+        yield withOwnerAndMode(item);
       }
       for (const child of files.list(from)) {
         yield* fileAt(files, join(from, child), join(place, child), join(relative, child));
@@ -138,10 +138,10 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
       return;
     }
     const item = itemOf(files, from, found, place);
-    if (item !== null) yield changed(item);
+    if (item !== null) yield withOwnerAndMode(item);
   }
 
-  const target = placeOf(plan.target);
+  const target = resolveInImage(plan.target);
   const intoDirectory = plan.target.endsWith("/") || plan.target.endsWith("/.") || sources.length > 1 ||
     isDirectory(target);
   for (const source of sources) {
@@ -149,7 +149,7 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
       const path = intoDirectory ? join(target, tarText(source.name)) : target;
       yield* parentsOf(path);
       const { text } = source;
-      yield changed({
+      yield withOwnerAndMode({
         entry: plainEntry({ path, kind: "file", sizeBytes: text.length }),
         read: (offset, length) => text.subarray(offset, offset + length),
       });
@@ -162,7 +162,7 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
     const ownName = named.slice(named.lastIndexOf("/") + 1);
     if (source.kept !== undefined && source.kept > 0) {
       const relative = pathParts(named).slice(-source.kept).join("/");
-      const directory = placeOf(join(target, relative.slice(0, -ownName.length)));
+      const directory = resolveInImage(join(target, relative.slice(0, -ownName.length)));
       yield* parentsOf(join(directory, ownName));
       yield* fileAt(files, path, join(directory, ownName), relative);
     } else if (entry.kind === "directory") {
@@ -176,7 +176,7 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
   }
 }
 
-/** Files of the build's directory are nobody's in particular. */
+/** Returns a view of the build context in which root owns every file and there are no xattrs. */
 export function ownedByRoot(files: FileTree): SourceFiles {
   return {
     stat(path) {

@@ -5,10 +5,10 @@ import { BuildError } from "../errors.ts";
 import type { SourceFiles } from "../files/source.ts";
 import { pieceBytes } from "../limits.ts";
 
-/** One name in a layer. */
+/** One entry of a layer. */
 export interface LayerItem {
   readonly entry: TarEntry;
-  /** It marks a deletion. Without this, a name that begins with `.wh.` is that of a real file. */
+  /** Marks a deletion. If unset, a name that begins with `.wh.` belongs to a real file. */
   readonly isWhiteout?: boolean;
   /** Reads the content of a regular file; absent for other kinds. */
   readonly read?: (offset: number, length: number) => Uint8Array;
@@ -17,14 +17,14 @@ export interface LayerItem {
 export const whiteoutPrefix = ".wh.";
 export const opaqueName = ".wh..wh..opq";
 
-/** Attributes that say something of this machine, and nothing of the file. */
-const ownAttributes = /^(trusted\.|system\.|user\.overlay\.|security\.(selinux|apparmor|ima|evm)$)/;
+/** Extended attributes that are specific to the host and are not copied into layers. */
+const hostAttributes = /^(trusted\.|system\.|user\.overlay\.|security\.(selinux|apparmor|ima|evm)$)/;
 
 /** Describes the file at `from` as a layer's entry named `path`. Returns null for a socket, which no archive holds. */
 export function itemOf(files: SourceFiles, from: string, found: TreeEntry, path: string): LayerItem | null {
   const { kind, mode, uid, gid, modified, major, minor } = found;
   if (kind === "socket") return null;
-  const extended = new Map([...files.readExtended(from)].filter(([name]) => !ownAttributes.test(name)));
+  const extended = new Map([...files.readExtended(from)].filter(([name]) => !hostAttributes.test(name)));
   const isFile = kind === "file";
   return {
     entry: {
@@ -59,7 +59,7 @@ function* contentOf({ entry, read }: LayerItem): Generator<Uint8Array> {
   }
 }
 
-/** Without times, which say nothing of what is in the files. */
+/** Hashes the entries and their contents, ignoring modification times. */
 export function hashItems(items: Iterable<LayerItem>, hash: Hash): void {
   for (const item of items) {
     hash.update(encodeEntry({ ...item.entry, modified: { seconds: 0, nanoseconds: 0 } }));
@@ -67,7 +67,7 @@ export function hashItems(items: Iterable<LayerItem>, hash: Hash): void {
   }
 }
 
-/** Without the end of an archive. @param latest nothing is younger: seconds since 1970; null: times stay */
+/** Encodes entries as tar, without the end marker. @param latest clamps mtimes (Unix seconds) unless null */
 export function* encodeItems(items: Iterable<LayerItem>, latest: number | null): Generator<Uint8Array> {
   for (const item of items) {
     if (item.isWhiteout !== true && /(^|\/)\.wh\.[^/]*\/?$/.test(item.entry.path)) {

@@ -1,4 +1,4 @@
-/** `--chmod`: octal, or symbolic as chmod(1) has it. */
+/** Applies a `--chmod` value, which is octal or symbolic as in chmod(1). */
 
 export type ModeChange = (mode: number, isDirectory: boolean) => number;
 
@@ -7,7 +7,7 @@ const permissionBits: Readonly<Record<string, number>> = { r: 0o444, w: 0o222, x
 const shifts: Readonly<Record<string, number>> = { u: 6, g: 3, o: 0 };
 const clausePattern = /^([ugoa]*)((?:[-+=](?:[ugo]|[rwxXst]*))+)$/;
 
-/** Null: the text is no mode. A clause without a class is for all, as with a umask of 0. */
+/** Parses a mode, or returns null if it is invalid. A clause without a class applies to all, as with umask 0. */
 export function parseMode(text: string): ModeChange | null {
   if (/^[0-7]{1,5}$/.test(text)) return () => parseInt(text, 8) & 0o7777;
   const actions: { affected: number; operator: string; letters: string }[] = [];

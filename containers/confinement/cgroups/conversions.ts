@@ -3,7 +3,7 @@
 const sharesPerCpu = 1024;
 const minShares = 2;
 const maxShares = 262_144;
-/** The CFS period, and below it the smallest quota that the kernel accepts, both in microseconds. */
+/** The CFS period and the smallest quota that the kernel accepts, both in microseconds. */
 export const cpuPeriodMicros = 100_000;
 const minQuotaMicros = 1_000;
 

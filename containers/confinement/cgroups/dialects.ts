@@ -25,7 +25,7 @@ export interface Dialect {
   readonly memoryUsage: string;
   /** The file that has the `oom_kill` counter. */
   readonly memoryEvents: string;
-  /** @param read returns a file's text, or null if it does not exist */
+  /** Reads the statistics. @param read returns a file's text, or null if it does not exist */
   stats(read: (controller: Controller, file: string) => Promise<string | null>): Promise<CgroupStats>;
 }
 

@@ -40,7 +40,7 @@ export const componentsCgroup = "sauropod-components";
 /**
  * The leaf to which processes are moved so that their cgroup can enable controllers. Other runtimes use the same name.
  */
-const evacuated = "init";
+const evacuationCgroup = "init";
 
 interface CgroupMount {
   readonly version: 1 | 2;
@@ -161,9 +161,9 @@ async function enableControllers(
   // Only leaves may contain processes. In a container's root cgroup or a service's cgroup, they must first move to a
   // child.
   const pids = await textOf(disk, `${directory}/cgroup.procs`) ?? "";
-  if (!await allowed(disk.mkdir(`${directory}/${evacuated}`))) return false;
+  if (!await succeeds(disk.mkdir(`${directory}/${evacuationCgroup}`))) return false;
   for (const pid of pids.split("\n").filter((each) => each !== "" && each !== "0")) {
-    await tryWrite(disk, `${directory}/${evacuated}/cgroup.procs`, pid);
+    await tryWrite(disk, `${directory}/${evacuationCgroup}/cgroup.procs`, pid);
   }
   return await tryWrite(disk, file, words);
 }
@@ -173,14 +173,14 @@ async function enableControllers(
  */
 async function canCreate(disk: Disk, directory: string): Promise<boolean> {
   const open = () => disk.open(`${directory}/cgroup.procs`, {});
-  return await allowed(disk.mkdir(directory).then(open).then((file) => file.close()));
+  return await succeeds(disk.mkdir(directory).then(open).then((file) => file.close()));
 }
 
 async function tryWrite(disk: Disk, path: string, text: string): Promise<boolean> {
-  return await allowed(write(disk, path, text));
+  return await succeeds(write(disk, path, text));
 }
 
-async function allowed(work: Promise<void>): Promise<boolean> {
+async function succeeds(work: Promise<void>): Promise<boolean> {
   try {
     await work;
     return true;

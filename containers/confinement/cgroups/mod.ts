@@ -49,7 +49,7 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
   }
 
   function open(path: string): Cgroup {
-    const group = openGroup(context, checked(path, root));
+    const group = openGroup(context, validatedPath(path, root));
     return {
       ...group,
       async remove() {
@@ -111,7 +111,7 @@ function pathsAbove(path: string): string[] {
 }
 
 /** Validates a cgroup path. It contains names that users chose, and must not lead out of `root`. */
-function checked(path: string, root: string): string {
+function validatedPath(path: string, root: string): string {
   const parts = path.split("/");
   const isName = (part: string) => part !== "" && part !== "." && part !== ".." && part.length <= maxCgroupNameBytes;
   if (parts[0] === root && parts.every(isName)) return path;

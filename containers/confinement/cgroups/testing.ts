@@ -1,18 +1,18 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { type Disk, DiskError, type DiskErrorKind } from "../../../platform/mod.ts";
 
-/** Where a simulated kernel shows cgroups, and who asks. */
+/** Describes a simulated host's cgroup mounts and the user's permissions. */
 export interface FakeMachine {
-  /** v1: a mount for each; v2: what the top offers. */
+  /** The controllers: on v1 each gets its own mount, and on v2 they are available in the root cgroup. */
   readonly v1?: readonly string[];
   readonly v2?: readonly string[];
-  /** `0::PATH` of /proc/self/cgroup. */
+  /** The PATH in the `0::PATH` line of /proc/self/cgroup. */
   readonly own?: string;
-  /** Directories below which this user may make cgroups. Absent: all. */
+  /** The directories below which this user may create cgroups; absent means all. */
   readonly mine?: readonly string[];
   /** The controllers that systemd delegates to `user@UID.service`; absent means all. */
   readonly delegated?: readonly string[];
-  /** Processes by directory. A cgroup of version 2 with processes hands nothing down, but for the true top. */
+  /** PIDs by directory. On v2, only the real root cgroup can both contain processes and enable controllers. */
   readonly processes?: Map<string, number[]>;
   readonly topIsTrue?: boolean;
   readonly hugePages?: readonly string[];
@@ -31,7 +31,7 @@ const v1Files: Readonly<Record<string, readonly string[]>> = {
   pids: ["pids.max"],
 };
 
-/** The rules of cgroups that a program trips over, over a map: which files are there, and what the kernel refuses. */
+/** An in-memory cgroup file system that models which files exist and which operations the kernel rejects. */
 export class FakeCgroups {
   readonly files = new Map<string, string>();
   readonly directories = new Set<string>();
@@ -113,14 +113,14 @@ export class FakeCgroups {
 
   #mkdir(path: string): void {
     if (this.directories.has(path)) return;
-    if (!this.#isMine(path)) throw failure("permission", path);
+    if (!this.#isDelegated(path)) throw failure("permission", path);
     if (parentOf(path) === "") throw failure("permission", path);
     this.#mkdir(parentOf(path));
     this.#make(path);
   }
 
-  /** A directory that was handed down is the user's, with the files by which more are made below it. */
-  #isMine(path: string): boolean {
+  /** Returns whether the path is inside a directory delegated to the user. */
+  #isDelegated(path: string): boolean {
     return this.#machine.mine?.some((each) => path.startsWith(`${each}/`)) ?? true;
   }
 
@@ -141,7 +141,7 @@ export class FakeCgroups {
   #write(path: string, text: string): void {
     this.commands.push(`${path.replace("/sys/fs/cgroup/", "")} = ${text}`);
     const directory = parentOf(path);
-    if (!this.#isMine(path)) throw failure("permission", path);
+    if (!this.#isDelegated(path)) throw failure("permission", path);
     if (path.endsWith("/cgroup.procs")) return this.#join(directory, Number(text));
     if (!path.endsWith("/cgroup.subtree_control")) return void this.files.set(path, text);
     const isTop = directory === "/sys/fs/cgroup" && this.#machine.topIsTrue !== false;
@@ -160,7 +160,7 @@ export class FakeCgroups {
     // To move a process, the caller must own the common ancestor of both cgroups.
     let shared = directory;
     while (!`${from}/`.startsWith(`${shared}/`)) shared = parentOf(shared);
-    if (!this.#isMine(`${shared}/cgroup.procs`)) throw failure("permission", `${directory}/cgroup.procs`);
+    if (!this.#isDelegated(`${shared}/cgroup.procs`)) throw failure("permission", `${directory}/cgroup.procs`);
     for (const [at, pids] of processes ?? []) processes?.set(at, pids.filter((each) => each !== pid));
     processes?.set(directory, [...processes.get(directory) ?? [], pid]);
   }

@@ -88,8 +88,8 @@ function isPermissive(action: number): boolean {
  * order.
  */
 function decisionOf(rules: readonly SeccompRule[], defaultAction: number): Decision {
-  const whole = rules.find(({ conditions }) => conditions.length === 0);
-  return whole === undefined ? { cases: rules, otherwise: defaultAction } : always(whole.action);
+  const unconditional = rules.find(({ conditions }) => conditions.length === 0);
+  return unconditional === undefined ? { cases: rules, otherwise: defaultAction } : always(unconditional.action);
 }
 
 const architectureOf = { x86_64: "amd64", aarch64: "arm64" } as const;

@@ -1,4 +1,4 @@
-/** A call as the kernel shows it to a filter. */
+/** A system call as a seccomp filter sees it (struct seccomp_data). */
 export interface ShownCall {
   readonly architecture: number;
   readonly number: number;
@@ -7,7 +7,7 @@ export interface ShownCall {
 
 /**
  * Interprets the BPF program as the kernel does, and returns its result.
- * @throws when the kernel would not take the program
+ * @throws if the kernel would reject the program
  */
 export function runFilter(program: Uint8Array, call: ShownCall): { readonly action: number; readonly steps: number } {
   const view = new DataView(program.buffer, program.byteOffset, program.length);

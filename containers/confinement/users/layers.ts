@@ -34,7 +34,7 @@ export function readInLayers(layers: readonly LayerFiles[], path: string, maxByt
       continue;
     }
     const at = [...names, name].join("/");
-    const [top, ...below] = holdersOf(places.at(-1) ?? [], at);
+    const [top, ...below] = contributingLayers(places.at(-1) ?? [], at);
     if (top === undefined) return null;
     const { kind } = top.stat(at) ?? {};
     if (kind === "directory") {
@@ -52,7 +52,7 @@ export function readInLayers(layers: readonly LayerFiles[], path: string, maxByt
 }
 
 /** Returns the layer whose entry is visible and, for a directory, the lower layers that are merged into it. */
-function holdersOf(layers: readonly LayerFiles[], path: string): LayerFiles[] {
+function contributingLayers(layers: readonly LayerFiles[], path: string): LayerFiles[] {
   const holders: LayerFiles[] = [];
   for (const layer of layers) {
     const entry = layer.stat(path);

@@ -1,8 +1,8 @@
-/** How a registry wants to be convinced: RFC 9110, section 11.6.1, and distribution's token specification. */
+/** A WWW-Authenticate challenge: see RFC 9110, section 11.6.1, and the distribution token specification. */
 export interface Challenge {
-  /** In lower case: `bearer`, `basic`. */
+  /** The scheme in lower case, such as `bearer` or `basic`. */
   readonly scheme: string;
-  /** Names in lower case: `realm`, `service`, `scope`. */
+  /** The parameters by lower-case name, such as `realm`, `service` and `scope`. */
   readonly parameters: ReadonlyMap<string, string>;
 }
 
@@ -10,7 +10,7 @@ const token = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";
 const parameter = new RegExp(`\\s*(${token})\\s*=\\s*(?:"((?:[^"\\\\]|\\\\.)*)"|(${token}))\\s*(?:,|$)`, "y");
 const scheme = new RegExp(`\\s*,?\\s*(${token})(?:\\s+|\\s*(?:,|$))`, "y");
 
-/** Several may stand in one line. What cannot be read ends it. */
+/** Parses the challenges in a WWW-Authenticate header, stopping at the first malformed one. */
 export function parseChallenges(header: string): Challenge[] {
   const challenges: Challenge[] = [];
   for (let at = 0; at < header.length;) {

@@ -7,16 +7,16 @@ import { parseJsonRecord, textOfUserFile } from "../documents.ts";
 import { credentialHelperTimeoutMs } from "../limits.ts";
 import { ImageError, type RegistryCredentials } from "../types.ts";
 
-/** Where docker, podman and skopeo keep what a user has logged in with. */
+/** Locates the registry logins saved by Docker, Podman and Skopeo. */
 export interface DockerConfig {
-  /** `~/.docker/config.json` */
+  /** The configuration file, usually `~/.docker/config.json`. */
   readonly path: string;
-  /** For the programs that keep passwords in its place. */
+  /** The environment for credential helpers. */
   readonly env: Readonly<Record<string, string>>;
 }
 
 /** Whether a key of Docker's configuration is one of the spellings of this registry. */
-function isFor(key: string, registry: string): boolean {
+function matchesRegistry(key: string, registry: string): boolean {
   const host = key.replace(/^https?:\/\//, "").replace(/\/(v[12]\/?)?$/, "");
   return host === registry || (registry === "docker.io" && ["index.docker.io", "registry-1.docker.io"].includes(host));
 }
@@ -24,8 +24,8 @@ function isFor(key: string, registry: string): boolean {
 type Parts = Pick<Platform, "disk" | "processes" | "timers">;
 
 /**
- * Returns the credentials that the user has logged in with, or null if there are none that can be read.
- * @param note told what went wrong, which matters only if the registry then refuses
+ * Returns the user's saved credentials, or null if there are none that can be read.
+ * @param note receives warnings, which matter only if the registry then denies access
  */
 export async function savedCredentials(
   parts: Parts,
@@ -44,22 +44,22 @@ export async function savedCredentials(
     return null;
   }
   const helpers = isRecord(config.credHelpers) ? config.credHelpers : {};
-  const helper = textOf(Object.entries(helpers).find(([key]) => isFor(key, registry))?.[1]) ||
+  const helper = textOf(Object.entries(helpers).find(([key]) => matchesRegistry(key, registry))?.[1]) ||
     textOf(config.credsStore);
   if (/^[A-Za-z0-9_.-]+$/.test(helper)) {
     const program = `docker-credential-${helper}`;
-    const found = await askHelper(parts, program, env, registry).catch((error) => {
+    const found = await runCredentialHelper(parts, program, env, registry).catch((error) => {
       note(`${program}: ${errorMessage(error)}`);
       return null;
     });
     if (found !== null) return found;
   }
   const auths = isRecord(config.auths) ? config.auths : {};
-  const entry = Object.entries(auths).find(([key]) => isFor(key, registry))?.[1];
+  const entry = Object.entries(auths).find(([key]) => matchesRegistry(key, registry))?.[1];
   return isRecord(entry) ? credentialsOf(entry) : null;
 }
 
-/** An entry of `auths`: `auth` is both names in base 64. */
+/** Parses an entry of `auths`, whose `auth` field is `username:password` in base64. */
 export function credentialsOf(entry: Readonly<Record<string, unknown>>): RegistryCredentials | null {
   let [username, password] = [textOf(entry.username), textOf(entry.password)];
   if (textOf(entry.auth) !== "") {
@@ -76,8 +76,8 @@ export function credentialsOf(entry: Readonly<Record<string, unknown>>): Registr
   return username === "" ? null : { username, password };
 }
 
-/** docker's protocol: the server's name in, JSON out. @throws with what a helper that fails has said */
-async function askHelper(
+/** Runs a Docker credential helper: the server name goes to stdin and JSON comes back. @throws if it fails */
+async function runCredentialHelper(
   { processes, timers }: Parts,
   program: string,
   env: Readonly<Record<string, string>>,
@@ -85,7 +85,7 @@ async function askHelper(
 ): Promise<RegistryCredentials> {
   const child = processes.spawn(program, { args: ["get"], env, cwd: "/", stdin: "piped" });
   const writer = child.stdin?.getWriter();
-  // A helper that ends without reading says why in its output.
+  // Write errors are ignored: a helper that exits without reading stdin reports the reason in its output.
   void writer?.write(utf8(registry === "docker.io" ? "https://index.docker.io/v1/" : registry))
     .then(() => writer.close()).catch(() => {});
   const ended = Promise.all([new Response(child.stdout).text(), new Response(child.stderr).text(), child.exited]);

@@ -13,43 +13,43 @@ export interface DownloadParts {
 
 export interface Download {
   readonly descriptor: Descriptor;
-  /** Where it grows; what an earlier attempt has left there is used. */
+  /** The file to download into. Data left by an earlier attempt is reused. */
   readonly partial: string;
-  /** Asks for the rest of it. */
+  /** Requests the blob starting at `fromByte`. */
   readonly open: (fromByte: number, signal: AbortSignal) => Promise<Response>;
   readonly onBytes: (count: number) => void;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** One blob into one file, its digest checked on the way; goes on where a connection has broken off. @throws {ImageError} */
+/** Downloads a blob into a file, resuming after lost connections and verifying the digest. @throws {ImageError} */
 export async function download(parts: DownloadParts, options: Download): Promise<void> {
   const { digest, size } = options.descriptor;
   const file = await parts.disk.open(options.partial, { create: true });
   const hash = parts.archives.sha256();
   try {
-    let have = await rehash(file, hash, size);
-    options.onBytes(have);
-    for (let stalled = 0; have < size;) {
-      const before = have;
-      have = await receive(parts, options, { file, hash, have });
-      stalled = have > before ? 0 : stalled + 1;
+    let receivedBytes = await rehash(file, hash, size);
+    options.onBytes(receivedBytes);
+    for (let stalled = 0; receivedBytes < size;) {
+      const before = receivedBytes;
+      receivedBytes = await receive(parts, options, { file, hash, have: receivedBytes });
+      stalled = receivedBytes > before ? 0 : stalled + 1;
       if (stalled >= maxStalledDownloads) {
         throw new ImageError(
           "unreachable",
-          `the download of ${digest} broke off at byte ${have} of ${size}, again and again`,
+          `the download of ${digest} broke off at byte ${receivedBytes} of ${size}, again and again`,
         );
       }
     }
     const found = digestOf(hash);
     if (found !== digest) {
-      await file.truncate(0); // or the next attempt would go on with it
+      await file.truncate(0); // Otherwise the next attempt would resume from the corrupt data.
       throw new ImageError(
         "damaged",
         `unexpected commit digest ${found}, expected ${digest}: the registry sent something else`,
       );
     }
   } catch (error) {
-    // Half of a blob must not hold the last of the disk, which others need.
+    // The disk is full, so free the space taken by the partial blob.
     if (error instanceof DiskError && error.kind === "noSpace") await file.truncate(0);
     throw error;
   } finally {
@@ -59,32 +59,32 @@ export async function download(parts: DownloadParts, options: Download): Promise
 
 /** Hashes a partial download, so that it can be resumed. A file that is longer than the blob is discarded. */
 async function rehash(file: DiskFile, hash: Hash, size: number): Promise<number> {
-  const have = await file.size();
-  if (have > size) await file.truncate(0);
-  if (have > size || have === 0) return 0;
-  for (let at = 0; at < have;) {
+  const receivedBytes = await file.size();
+  if (receivedBytes > size) await file.truncate(0);
+  if (receivedBytes > size || receivedBytes === 0) return 0;
+  for (let at = 0; at < receivedBytes;) {
     const piece = await file.readAt(at, readChunkBytes);
     if (piece.length === 0) throw new DiskError("io", `${file.path} became shorter while it was read`);
     hash.update(piece);
     at += piece.length;
   }
-  return have;
+  return receivedBytes;
 }
 
-/** @return how much there is when the connection has ended, in whichever way */
+/** Makes one download attempt. @return the total bytes stored when the connection closed or failed */
 async function receive(
   { timers }: DownloadParts,
   { descriptor: { digest, size }, open, onBytes, signal }: Download,
   { file, hash, have }: { readonly file: DiskFile; readonly hash: Hash; have: number },
 ): Promise<number> {
-  const quiet = new AbortController();
-  let timer = timers.schedule(downloadStallMs, () => quiet.abort());
-  const both = signal === undefined ? quiet.signal : AbortSignal.any([signal, quiet.signal]);
+  const stall = new AbortController();
+  let timer = timers.schedule(downloadStallMs, () => stall.abort());
+  const both = signal === undefined ? stall.signal : AbortSignal.any([signal, stall.signal]);
   try {
     const response = await open(have, both);
-    // Some servers know no ranges and send all of it: what we have is passed over.
+    // A server that ignores Range sends the whole blob, so skip the bytes already stored.
     let skip = response.status === 206 ? 0 : have;
-    let heardAtBytes = have;
+    let timerResetAtBytes = have;
     for await (const chunk of response.body ?? []) {
       const bytes = chunk.subarray(skip);
       skip -= chunk.length - bytes.length;
@@ -96,10 +96,10 @@ async function receive(
       await file.writeAt(have, bytes);
       have += bytes.length;
       onBytes(bytes.length);
-      if (have - heardAtBytes < readChunkBytes) continue; // a timer for each megabyte is enough
-      heardAtBytes = have;
+      if (have - timerResetAtBytes < readChunkBytes) continue; // Reset the stall timer only once per megabyte.
+      timerResetAtBytes = have;
       timer.cancel();
-      timer = timers.schedule(downloadStallMs, () => quiet.abort());
+      timer = timers.schedule(downloadStallMs, () => stall.abort());
     }
   } catch (error) {
     signal?.throwIfAborted();

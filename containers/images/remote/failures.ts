@@ -5,7 +5,7 @@ import { readUpTo } from "../../../platform/async/mod.ts";
 import { maxErrorBytes } from "../limits.ts";
 import { ImageError } from "../types.ts";
 
-/** A body that is meant to be short. @throws {ImageError} when it is not */
+/** Reads a short response body. @throws {ImageError} if it exceeds `maxBytes` */
 export async function readText(response: Response, maxBytes: number): Promise<Uint8Array> {
   const body = await readUpTo(response.body, maxBytes);
   if (body === null) throw new ImageError("invalid", `the registry's response is longer than ${maxBytes} bytes`);
@@ -21,16 +21,16 @@ async function messageOf(response: Response): Promise<string> {
     const [first] = isRecord(json) && Array.isArray(json.errors) ? json.errors : [];
     if (isRecord(first)) return textOf(first.message) || textOf(first.code);
   } catch {
-    // It has no words, or too many.
+    // The body is not JSON, or is too long.
   }
   return text.length <= 200 && !text.startsWith("<") ? text : "";
 }
 
-/** In containerd's words, with what can be done about it. Reads the body to its end. */
+/** Consumes an error response and converts it to containerd's wording plus a suggested fix. */
 export async function failureOf(response: Response, path: string, server: string): Promise<ImageError> {
-  const said = await messageOf(response);
+  const serverMessage = await messageOf(response);
   const host = new URL(server).host;
-  const quoted = said === "" ? "" : ` (${host} says: ${said})`;
+  const quoted = serverMessage === "" ? "" : ` (${host} says: ${serverMessage})`;
   const status = `${response.status} ${response.statusText}`.trim();
   switch (response.status) {
     case 400:
@@ -46,7 +46,7 @@ export async function failureOf(response: Response, path: string, server: string
         `${
           path.startsWith("blobs/uploads") ? "push" : "pull"
         } access denied, repository does not exist or may require authorization: server message: ` +
-          `${said || status}; check the name, and log in or name an imagePullSecret for ${host}`,
+          `${serverMessage || status}; check the name, and log in or name an imagePullSecret for ${host}`,
       );
     case 404:
       return new ImageError("notFound", `not found: ${host} has no ${thingOf(path)}; check its name and tag${quoted}`);
@@ -63,7 +63,7 @@ function thingOf(path: string): string {
   return path.startsWith("blobs/") ? `part ${path.slice("blobs/".length)} of it` : "such image";
 }
 
-/** Nobody answered, or what answered does not speak TLS as it should. */
+/** Converts a connection or TLS failure to an ImageError. */
 export function unreachable(url: URL, error: unknown): ImageError {
   if (error instanceof ImageError) return error;
   const why = errorMessage(error);

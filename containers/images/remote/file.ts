@@ -12,7 +12,7 @@ export interface FetchParts {
   readonly http: Http;
   readonly timers: Timers;
   readonly archives: Archives;
-  /** Authorities that the machine trusts, PEM. */
+  /** The host's trusted CA certificates as PEM. */
   readonly roots: string;
 }
 
@@ -24,8 +24,8 @@ export function nameInUrl(url: string): string {
 }
 
 /**
- * One file of the web into a directory, by its own name, as old as its server says and readable by its owner alone: so
- * docker's ADD has it. @throws {ImageError}
+ * Downloads a URL into a directory as Docker's ADD does: named after the URL, with mode 0600 and the mtime from
+ * Last-Modified. @throws {ImageError}
  */
 export async function fetchFile(
   { http, timers, archives, roots }: FetchParts,

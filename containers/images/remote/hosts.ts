@@ -6,16 +6,16 @@ import { ImageError } from "../types.ts";
 
 /** A server that may have a registry's images: the registry itself, or a mirror of it. */
 export interface Endpoint {
-  /** Without a slash at its end: `https://registry-1.docker.io`. */
+  /** The base URL without a trailing slash, such as `https://registry-1.docker.io`. */
   readonly url: string;
   readonly isMirror: boolean;
-  /** Whether it knows what tags mean; else it is asked for digests alone. */
+  /** Whether it may resolve tags. Otherwise it is only queried by digest. */
   readonly resolves: boolean;
-  /** Authorities to trust beside the usual ones, PEM. */
+  /** Additional CA certificates to trust, as PEM. */
   readonly ca: string;
 }
 
-/** Addresses of this machine: never behind a proxy, and without TLS unless somebody says otherwise. */
+/** Returns whether a registry is on loopback, where proxies are bypassed and plain HTTP is the default. */
 export function isLoopback(registry: string): boolean {
   const host = registry.replace(/:[0-9]+$/, "");
   return host === "localhost" || host.endsWith(".localhost") || host === "[::1]" || /^127(\.[0-9]{1,3}){3}$/.test(host);
@@ -27,9 +27,9 @@ function serverOf(registry: string, hasAuthority: boolean): string {
 }
 
 /**
- * Reads `DIRECTORY/REGISTRY/hosts.toml`, which containerd and everything around it uses for mirrors, and `*.crt` beside
- * it, docker's place for authorities. The first directory that has the registry counts. @return the registry itself last
- * @param note told of a directory that this user may not read, such as a leftover /etc/docker; it is passed over
+ * Returns a registry's mirrors followed by the registry itself. It reads containerd's `DIRECTORY/REGISTRY/hosts.toml`
+ * and the Docker-style `*.crt` CA files next to it, from the first directory that has the registry.
+ * @param note receives a warning for each unreadable directory that is skipped, such as a leftover /etc/docker
  */
 export async function endpointsOf(
   disk: Disk,
@@ -83,10 +83,10 @@ interface HostsFile {
   }[];
 }
 
-/** Keys that mean nothing here, such as `header`, are passed over. @throws {ImageError} */
+/** Parses hosts.toml, ignoring unsupported keys such as `header`. @throws {ImageError} */
 export function parseHosts(text: string, path: string): HostsFile {
   const file = tomlOf(text, path);
-  /** A string or a list of them; undefined when the key is absent. */
+  /** Reads a string or a list of strings. Returns undefined if the key is absent. */
   function strings(table: Readonly<Record<string, unknown>>, key: string): string[] | undefined {
     const values = [table[key]].flat();
     if (table[key] === undefined) return undefined;

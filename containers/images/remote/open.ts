@@ -6,19 +6,19 @@ import { type DockerConfig, savedCredentials } from "./credentials.ts";
 import { endpointsOf } from "./hosts.ts";
 import { type Actions, Repository } from "./repository.ts";
 
-/** How this machine reaches registries. */
+/** The host's configuration for connecting to registries. */
 export interface RegistrySettings {
-  /** Directories of `REGISTRY/hosts.toml` and `REGISTRY/*.crt`; the first that knows a registry counts. */
+  /** The directories searched for `REGISTRY/hosts.toml` and `REGISTRY/*.crt`. The first match wins. */
   readonly hosts: readonly string[];
-  /** The user's saved logins, which are tried after the credentials that a pull brings along. */
+  /** The user's saved logins, which are tried after the credentials passed to a pull. */
   readonly dockerConfig: DockerConfig | null;
-  /** The machine's own list of authorities, PEM; null: those that come with the program. */
+  /** The path of the host's CA bundle (PEM), or null to use the built-in roots. */
   readonly roots: string | null;
 }
 
 type OpenParts = Pick<Platform, "disk" | "processes" | "network" | "timers">;
 
-/** Wherever an image may be: mirrors, and the registry itself, the last one. Whoever opens them closes them. */
+/** Opens a client for each mirror and, last, for the registry itself. The caller must close them. */
 export async function openRepositories(
   parts: OpenParts,
   { hosts, dockerConfig, roots }: RegistrySettings,
@@ -29,7 +29,7 @@ export async function openRepositories(
   const { registry, path } = repositoryLocation(name);
   const notes = new Set<string>();
   const note = (text: string) => void notes.add(text);
-  const known = async () => {
+  const loadCredentials = async () => {
     const saved = dockerConfig === null ? null : await savedCredentials(parts, dockerConfig, registry, note);
     return [...credentials, ...(saved === null ? [] : [saved])];
   };
@@ -40,8 +40,8 @@ export async function openRepositories(
       registry,
       path,
       actions,
-      // A login to a registry is not shown to its mirrors.
-      credentials: endpoint.isMirror ? () => Promise.resolve([]) : known,
+      // A registry's credentials are never sent to its mirrors.
+      credentials: endpoint.isMirror ? () => Promise.resolve([]) : loadCredentials,
       notes,
       roots: endpoint.url.startsWith("https:") ? trusted : "",
     })

@@ -22,12 +22,12 @@ export interface RemoteParts {
 
 export interface RemoteRequest {
   readonly method: "GET" | "HEAD" | "POST" | "PATCH" | "PUT";
-  /** In the repository: `manifests/latest`. */
+  /** The path relative to the repository, such as `manifests/latest`. */
   readonly path: string;
-  /** Where an earlier answer has sent us, in the place of `path`. */
+  /** A Location from an earlier response, which overrides `path`. */
   readonly at?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** A function is called for each attempt. */
+  /** The request body, or a function that produces it anew for each attempt. */
   readonly body?: Uint8Array<ArrayBuffer> | (() => AsyncIterable<Uint8Array>);
   readonly signal?: AbortSignal | undefined;
 }
@@ -37,11 +37,11 @@ export type Actions = "pull" | "pull,push";
 
 interface FinalResponse {
   readonly response: Response;
-  /** It came from another server, which the registry has sent us to. */
+  /** Whether the response came from another origin after a redirect. */
   readonly isElsewhere: boolean;
 }
 
-/** One repository on one server: finds out how the server wants to be asked, and goes on asking so. */
+/** A client for one repository on one server. It negotiates authentication and reuses the result. */
 export class Repository {
   readonly endpoint: Endpoint;
   readonly #parts: RemoteParts;
@@ -49,14 +49,14 @@ export class Repository {
   readonly #path: string;
   readonly #actions: Actions;
   readonly #client: HttpClient;
-  /** To be tried, the next one first; null: nobody in particular. */
+  /** The credentials still to try, in order. Null means anonymous access. */
   readonly #credentials: (RegistryCredentials | null)[] = [];
   readonly #findCredentials: () => Promise<readonly RegistryCredentials[]>;
-  #found: Promise<unknown> | undefined;
+  #credentialsLoaded: Promise<unknown> | undefined;
   readonly #notes: ReadonlySet<string>;
   #authorization: string | null = null;
-  /** The server has taken it: when it is refused, it has grown old. */
-  #isProven = false;
+  /** Whether the server has accepted `#authorization`, so that a later 401 means it has expired. */
+  #wasAccepted = false;
 
   constructor(
     parts: RemoteParts,
@@ -67,9 +67,9 @@ export class Repository {
       readonly actions: Actions;
       /** Called at the server's first challenge, if there is one. */
       readonly credentials: () => Promise<readonly RegistryCredentials[]>;
-      /** Settings that could not be used: a refusal, or a server that cannot be reached, mentions them. */
+      /** Warnings about unusable settings, which are appended to authorization and connection errors. */
       readonly notes: ReadonlySet<string>;
-      /** Authorities that the machine trusts, PEM. */
+      /** The host's trusted CA certificates as PEM. */
       readonly roots: string;
     },
   ) {
@@ -88,15 +88,15 @@ export class Repository {
     this.#client.close();
   }
 
-  /** Instead of a mirror in trouble there is the registry. What the registry got of a PATCH is not sent again after it. */
+  /** Mirrors are not retried, because the registry is the fallback. Neither is PATCH, which is not idempotent. */
   #attemptsFor({ method }: RemoteRequest): number {
     return this.endpoint.isMirror || method === "PATCH" ? 1 : attemptsPerRequest;
   }
 
-  /** Resolves with a good answer alone. @throws {ImageError} */
+  /** Sends a request, authenticating and retrying as needed. @throws {ImageError} unless the status is 2xx */
   async ask(request: RemoteRequest): Promise<Response> {
     try {
-      return await this.#ask(request);
+      return await this.#requestWithRetries(request);
     } catch (cause) {
       const mayMatter = cause instanceof ImageError && (cause.kind === "unauthorized" || cause.kind === "unreachable");
       if (!mayMatter || this.#notes.size === 0 || this.endpoint.isMirror) throw cause;
@@ -104,15 +104,15 @@ export class Repository {
     }
   }
 
-  async #ask(request: RemoteRequest): Promise<Response> {
+  async #requestWithRetries(request: RemoteRequest): Promise<Response> {
     const url = new URL(request.at ?? `${this.endpoint.url}/v2/${this.#path}/${request.path}`, this.endpoint.url);
     if (this.endpoint.isMirror) url.searchParams.set("ns", this.#registry);
     for (let attempt = 1;; attempt++) {
       const answer = await this.#tryOnce(url, request, attempt);
-      if (answer === null) continue; // after a pause
+      if (answer === null) continue; // #tryOnce has already backed off.
       const { response, isElsewhere } = answer;
       const isRefused = !isElsewhere && (response.status === 401 || response.status === 403);
-      this.#isProven ||= !isRefused && this.#authorization !== null;
+      this.#wasAccepted ||= !isRefused && this.#authorization !== null;
       if (response.ok) return response;
       if (isRefused) {
         const refused = await failureOf(response, request.path, this.endpoint.url);
@@ -123,27 +123,27 @@ export class Repository {
         throw refused;
       }
       const failure = await failureOf(response, request.path, this.endpoint.url);
-      // Addresses of blobs elsewhere are good for a while only: the registry gives out others.
-      const isPassing = response.status === 429 || response.status >= 500 || isElsewhere;
-      if (!isPassing || attempt >= this.#attemptsFor(request)) throw failure;
+      // Redirect URLs of blobs expire, so errors from them are retried to obtain a fresh URL.
+      const isTransient = response.status === 429 || response.status >= 500 || isElsewhere;
+      if (!isTransient || attempt >= this.#attemptsFor(request)) throw failure;
       await this.#pause(attempt, response.headers.get("retry-after"), request.signal);
     }
   }
 
-  /** Null: nobody answered, and it is worth another try. */
+  /** Makes one attempt. Returns null after backing off if a network error should be retried. */
   async #tryOnce(url: URL, request: RemoteRequest, attempt: number): Promise<FinalResponse | null> {
     try {
       return await this.#follow(url, request);
     } catch (error) {
       request.signal?.throwIfAborted();
-      const isDown = error instanceof NetworkError && error.notSent; // whoever pulls comes again by himself
+      const isDown = error instanceof NetworkError && error.notSent; // The caller retries the whole pull.
       if (isDown || attempt >= this.#attemptsFor(request) || error instanceof ImageError) throw unreachable(url, error);
       await this.#pause(attempt, null, request.signal);
       return null;
     }
   }
 
-  /** Follows redirects by hand: what convinces the registry is none of the business of where it keeps its blobs. */
+  /** Follows redirects manually, so that the Authorization header is never sent to another origin. */
   async #follow(start: URL, { method, headers = {}, body, signal }: RemoteRequest): Promise<FinalResponse> {
     const home = new URL(this.endpoint.url).origin;
     let url = start;
@@ -163,13 +163,13 @@ export class Repository {
     throw new ImageError("failed", `${start.host} redirects too many times`);
   }
 
-  /** Waits so long for an answer's head, from when all has been sent; its body is the caller's to watch. */
+  /** Fetches with a timeout on the response headers, counted from the last upload chunk. The body has none. */
   async #fetch(url: URL, init: RequestInit, signal?: AbortSignal, body?: RemoteRequest["body"]): Promise<Response> {
-    const late = new AbortController();
+    const timeout = new AbortController();
     const watch = () =>
       this.#parts.timers.schedule(
         responseTimeoutMs,
-        () => late.abort(new Error(`no answer within ${responseTimeoutMs / 1000} s`)),
+        () => timeout.abort(new Error(`no answer within ${responseTimeoutMs / 1000} s`)),
       );
     let timer = watch();
     async function* watched(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
@@ -181,7 +181,7 @@ export class Repository {
     }
     const sent = typeof body === "function" ? { body: ReadableStream.from(watched(body())) } : body && { body };
     try {
-      const signals = signal === undefined ? [late.signal] : [late.signal, signal];
+      const signals = signal === undefined ? [timeout.signal] : [timeout.signal, signal];
       return await this.#client.fetch(url.href, { ...init, ...sent, signal: AbortSignal.any(signals) });
     } finally {
       timer.cancel();
@@ -196,26 +196,26 @@ export class Repository {
     );
   }
 
-  /** Finds the next thing to show that the server's challenge asks for. False: there is none left. */
+  /** Answers the server's challenge with the next usable credentials. Returns false if none are left. */
   async #authorize(response: Response, signal?: AbortSignal): Promise<boolean> {
-    await (this.#found ??= this.#findCredentials().then((found) => this.#credentials.push(...found, null)));
+    await (this.#credentialsLoaded ??= this.#findCredentials().then((found) => this.#credentials.push(...found, null)));
     const challenges = parseChallenges(response.headers.get("www-authenticate") ?? "");
-    const isOld = this.#isProven && response.status === 401;
-    if (!isOld && this.#authorization !== null) this.#credentials.shift();
+    const isExpired = this.#wasAccepted && response.status === 401;
+    if (!isExpired && this.#authorization !== null) this.#credentials.shift();
     this.#authorization = null;
-    this.#isProven = false;
+    this.#wasAccepted = false;
     if (challenges.length === 0) return false;
     for (; this.#credentials.length > 0; this.#credentials.shift()) {
       const credentials = this.#credentials[0] ?? null;
       for (const challenge of challenges) {
-        this.#authorization = await this.#answerTo(challenge, credentials, signal);
+        this.#authorization = await this.#authorizationFor(challenge, credentials, signal);
         if (this.#authorization !== null) return true;
       }
     }
     return false;
   }
 
-  async #answerTo(
+  async #authorizationFor(
     challenge: Challenge,
     credentials: RegistryCredentials | null,
     signal?: AbortSignal,
@@ -224,7 +224,7 @@ export class Repository {
     if (challenge.scheme !== "bearer") return null;
     const realm = URL.parse(challenge.parameters.get("realm") ?? "");
     if (realm === null || !["http:", "https:"].includes(realm.protocol)) return null;
-    // A password that was meant for TLS does not leave without it.
+    // Never send the credentials of an HTTPS registry to a plain HTTP token server.
     if (credentials !== null && realm.protocol === "http:" && this.endpoint.url.startsWith("https:")) return null;
     const scope = challenge.parameters.get("scope") ?? `repository:${this.#path}:${this.#actions}`;
     const service = challenge.parameters.get("service") ?? "";
@@ -244,7 +244,7 @@ function basic({ username, password }: RegistryCredentials): string {
   return `Basic ${new TextEncoder().encode(`${username}:${password}`).toBase64()}`;
 }
 
-/** A refresh token is traded in by a form (OAuth 2), everything else asks by address. */
+/** Builds a token request: an OAuth 2 form POST for a refresh token, and otherwise a GET with query parameters. */
 function tokenRequest(
   realm: URL,
   { scope, service, credentials }: {

@@ -1,10 +1,10 @@
 import { toLatin1 } from "../../../base/bytes.ts";
 import { blockBytes, TarError } from "./types.ts";
 
-/** One block, as it stands: what extended headers say is not in it. */
+/** The fields of one header block, without the overrides from extended headers. */
 export interface TarHeader {
   readonly path: string;
-  /** A character; `0` for the oldest kind of file. */
+  /** The typeflag character. The legacy NUL flag is normalized to `0`. */
   readonly type: string;
   readonly mode: number;
   readonly uid: number;
@@ -25,11 +25,11 @@ function textAt(block: Uint8Array, at: number, length: number): string {
   return toLatin1(end < 0 ? field : field.subarray(0, end));
 }
 
-/** Octal digits, or GNU's base 256 for what they cannot hold. */
+/** Parses a numeric field: octal, or GNU base-256 for values that do not fit. */
 export function numberAt(block: Uint8Array, at: number, length: number): number {
   const first = block[at] ?? 0;
   if ((first & 0x80) !== 0) {
-    // Two's complement, but for its first bit, which says that it is one.
+    // The top bit marks base-256, and the remaining bits are two's complement.
     let value = (first & 0x40) === 0 ? first & 0x7f : first - 0x100;
     for (let i = at + 1; i < at + length; i++) value = value * 256 + (block[i] ?? 0);
     if (!Number.isSafeInteger(value)) throw new TarError("Not a tar archive: a number in a header is too large");
@@ -40,8 +40,8 @@ export function numberAt(block: Uint8Array, at: number, length: number): number 
   return digits === "" ? 0 : parseInt(digits, 8);
 }
 
-/** Both ways in which tars have counted: bytes as unsigned, and as signed. */
-function isSummed(block: Uint8Array): boolean {
+/** Verifies the checksum, accepting both unsigned and signed byte sums, since tar implementations differ. */
+function hasValidChecksum(block: Uint8Array): boolean {
   let [unsigned, signed] = [0, 0];
   for (let i = 0; i < blockBytes; i++) {
     const byte = i >= checksumAt && i < checksumAt + 8 ? blank : block[i] ?? 0;
@@ -52,13 +52,15 @@ function isSummed(block: Uint8Array): boolean {
   return expected === unsigned || expected === signed;
 }
 
-/** Null for a block of zeros, which ends an archive. @throws {TarError} */
+/** Decodes a header. Returns null for the all-zero block that ends an archive. @throws {TarError} */
 export function decodeHeader(block: Uint8Array): TarHeader | null {
   if (block[0] === 0 && block.every((byte) => byte === 0)) return null;
-  if (!isSummed(block)) throw new TarError("Not a tar archive, or a damaged one: the checksum of a header is wrong");
+  if (!hasValidChecksum(block)) {
+    throw new TarError("Not a tar archive, or a damaged one: the checksum of a header is wrong");
+  }
   const type = String.fromCharCode(block[156] || "0".charCodeAt(0));
   const name = textAt(block, 0, 100);
-  const isPosix = textAt(block, 257, 6) === "ustar"; // GNU's `ustar ` has times where POSIX has a prefix
+  const isPosix = textAt(block, 257, 6) === "ustar"; // The GNU format stores times where POSIX has the prefix.
   const prefix = isPosix ? textAt(block, 345, 155) : "";
   return {
     path: prefix === "" ? name : `${prefix}/${name}`,
@@ -69,7 +71,7 @@ export function decodeHeader(block: Uint8Array): TarHeader | null {
     sizeBytes: numberAt(block, 124, 12),
     modifiedSeconds: numberAt(block, 136, 12),
     link: textAt(block, 157, 100),
-    // Old tars leave anything there for what is no device.
+    // Old tar implementations leave garbage in these fields for non-devices.
     major: type === "3" || type === "4" ? numberAt(block, 329, 8) : 0,
     minor: type === "3" || type === "4" ? numberAt(block, 337, 8) : 0,
   };

@@ -2,12 +2,12 @@ import { fromLatin1, toLatin1 } from "../../../base/bytes.ts";
 import type { FileTime } from "../../../platform/archives.ts";
 import { TarError } from "./types.ts";
 
-/** `key=value`; a key may come again (GNU's oldest sparse files). Values are bytes: attributes hold any. */
+/** A PAX record. Keys may repeat (GNU sparse 0.0), and values are bytes because xattrs may be binary. */
 export type PaxRecord = readonly [key: string, value: Uint8Array];
 
 const [space, equals, newline] = [0x20, 0x3d, 0x0a];
 
-/** Each record is `LENGTH key=value\n`, where LENGTH counts all of it. @throws {TarError} */
+/** Decodes `LENGTH key=value\n` records, where LENGTH covers the whole record. @throws {TarError} */
 export function decodePax(bytes: Uint8Array): PaxRecord[] {
   const records: PaxRecord[] = [];
   for (let at = 0; at < bytes.length;) {
@@ -36,7 +36,7 @@ export function encodePax(records: readonly PaxRecord[]): Uint8Array<ArrayBuffer
   return new Uint8Array(fromLatin1(text));
 }
 
-/** `1700000000.123456789`; more digits than a disk keeps are cut. @throws {TarError} */
+/** Parses a time such as `1700000000.123456789`, truncated to nanoseconds. @throws {TarError} */
 export function parsePaxTime(text: string): FileTime {
   const match = /^(-?)([0-9]{1,15})(?:\.([0-9]*))?$/.exec(text);
   if (match === null) throw new TarError(`A damaged tar archive: ${JSON.stringify(text.slice(0, 40))} is no time`);

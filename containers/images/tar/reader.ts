@@ -8,9 +8,9 @@ import { blockBytes, paddingOf, type TarEntry, TarError } from "./types.ts";
 /** Receives an archive's content in order. The bytes belong to the reader, so a sink copies what it keeps. */
 export interface TarSink {
   entry(entry: TarEntry): void;
-  /** Receives content of the last entry, which is a file. */
+  /** Receives a chunk of the current file's content. */
   data(offset: number, bytes: Uint8Array): void;
-  /** Nothing more of the last entry. */
+  /** Called when the current entry is complete. */
   end(): void;
 }
 
@@ -29,18 +29,18 @@ const attributePrefix = "SCHILY.xattr.";
 
 type State =
   | { readonly at: "header" }
-  /** Further parts of an old sparse file. */
+  /** Reading the continuation blocks of an old GNU sparse map. */
   | { readonly at: "parts"; readonly header: TarHeader; readonly sizeBytes: number; readonly parts: SparsePart[] }
-  /** Names and attributes for the entry that follows. */
+  /** Reading an extended header, which applies to the next entry. */
   | { readonly at: "extension"; readonly type: string; readonly chunks: Uint8Array[] }
-  /** The map of a sparse file: the first blocks of its content. */
+  /** Reading a GNU 1.0 sparse map from the first blocks of a file's content. */
   | { readonly at: "map"; readonly header: TarHeader; readonly sizeBytes: number; readonly map: SparseText }
   | { readonly at: "content" }
   | { readonly at: "end" };
 
 /**
- * Reads a tar archive of any kind that is in use (ustar, PAX, GNU with long names and sparse files) in whatever pieces it
- * comes. @throws {TarError} from `write` and `finish`
+ * A streaming tar parser for ustar, PAX and GNU archives, including long names and sparse files. @throws {TarError}
+ * from `write` and `finish`
  */
 export class TarReader {
   readonly #sink: TarSink;
@@ -67,7 +67,7 @@ export class TarReader {
         at += part.length;
         this.#left -= part.length;
         this.#take(part);
-        if (this.#left === 0) this.#taken();
+        if (this.#left === 0) this.#finishState();
       } else if (this.#padding > 0) {
         const skipped = Math.min(this.#padding, chunk.length - at);
         this.#padding -= skipped;
@@ -112,7 +112,7 @@ export class TarReader {
       const state = { at: "parts", header, sizeBytes: numberAt(this.#block, 483, 12), parts } as const;
       if (more) this.#state = state;
       else this.#begin(header, { sizeBytes: state.sizeBytes, parts });
-    } else if (header.type !== "V") { // a volume's label is nobody's file
+    } else if (header.type !== "V") { // Skip GNU volume labels.
       this.#beginEntry(header);
     }
   }
@@ -148,7 +148,7 @@ export class TarReader {
     return size;
   }
 
-  /** @param mapBytes of the content that have been read as its map */
+  /** Starts an entry. @param mapBytes the content bytes already consumed by its sparse map */
   #begin(header: TarHeader, sparse: SparseMap | null, mapBytes = 0): void {
     const records = this.#allRecords();
     const entry = this.#entryOf(header, records, sparse);
@@ -204,12 +204,12 @@ export class TarReader {
     this.#state = state;
     this.#left = bytes;
     this.#padding = paddingOf(bytes);
-    if (bytes === 0) this.#taken();
+    if (bytes === 0) this.#finishState();
   }
 
   #take(part: Uint8Array): void {
     if (this.#state.at === "content") {
-      return this.#sparse === null ? this.#pass(part) : this.#spread(part, this.#sparse);
+      return this.#sparse === null ? this.#pass(part) : this.#emitSparse(part, this.#sparse);
     }
     if (this.#state.at === "extension") this.#state.chunks.push(part.slice());
   }
@@ -219,8 +219,8 @@ export class TarReader {
     this.#offset += part.length;
   }
 
-  /** `parts`: the next one last, `#offset` into it. */
-  #spread(bytes: Uint8Array, parts: SparsePart[]): void {
+  /** Emits sparse data at its real offsets. `parts` is reversed, and `#offset` is the position in the current part. */
+  #emitSparse(bytes: Uint8Array, parts: SparsePart[]): void {
     for (let at = 0; at < bytes.length;) {
       const part = parts.at(-1);
       if (part === undefined) return;
@@ -235,7 +235,7 @@ export class TarReader {
     }
   }
 
-  #taken(): void {
+  #finishState(): void {
     const state = this.#state;
     this.#state = { at: "header" };
     if (state.at === "content") return this.#sink.end();
@@ -246,6 +246,6 @@ export class TarReader {
     if (state.type === "L") this.#longPath = text();
     else if (state.type === "K") this.#longLink = text();
     else if (state.type === "x") this.#records = decodePax(bytes);
-    // A global header (`g`) is skipped, as every engine does: git leaves a comment there.
+    // Global headers (`g`) are ignored, as in other container engines. Git stores a comment there.
   }
 }

@@ -4,7 +4,7 @@ import { numberAt } from "./header.ts";
 import type { PaxRecord } from "./pax.ts";
 import { TarError } from "./types.ts";
 
-/** Where the parts of a file with holes belong: the archive holds them one after the other. */
+/** The data regions of a sparse file. The archive stores them back to back, without the holes. */
 export interface SparseMap {
   /** The file's size, including its holes. */
   readonly sizeBytes: number;
@@ -32,7 +32,7 @@ function partsOf(numbers: readonly number[]): SparsePart[] {
   return parts;
 }
 
-/** Parts in order, none beyond the end, and as long together as what the archive holds. @throws {TarError} */
+/** Checks that the parts are ordered, lie within the file, and add up to `storedBytes`. @throws {TarError} */
 export function checkSparse(map: SparseMap, storedBytes: number): SparseMap {
   let [end, total] = [0, 0];
   for (const { offset, length } of map.parts) {
@@ -46,7 +46,7 @@ export function checkSparse(map: SparseMap, storedBytes: number): SparseMap {
   return map;
 }
 
-/** GNU's versions 0.0 and 0.1, which keep the map in the extended header; null: it is no such file. @throws {TarError} */
+/** Reads a GNU 0.0 or 0.1 sparse map from PAX records. Returns null for a non-sparse file. @throws {TarError} */
 export function sparseOfRecords(records: readonly PaxRecord[]): SparseMap | null {
   const last = new Map(records.map(([key, value]) => [key, toLatin1(value)]));
   const size = last.get("GNU.sparse.size");
@@ -59,14 +59,14 @@ export function sparseOfRecords(records: readonly PaxRecord[]): SparseMap | null
   return { sizeBytes: numberOf(size), parts: partsOf(numbers) };
 }
 
-/** Version 1.0 keeps the map before the content, a number a line: how many parts, then theirs. */
+/** Parses a GNU 1.0 sparse map, which has one number per line: the count, then each offset and length. */
 export class SparseText {
   readBytes = 0;
   #text = "";
   #lines = 0;
   #expected = 0;
 
-  /** Null: there is more of it. @throws {TarError} */
+  /** Consumes a block. Returns the parts, or null if more blocks are needed. @throws {TarError} */
   add(block: Uint8Array): SparsePart[] | null {
     this.readBytes += block.length;
     if (this.readBytes > maxTarHeaderBytes) {
@@ -81,7 +81,7 @@ export class SparseText {
   }
 }
 
-/** GNU's oldest kind, type `S`: four parts in the header, 21 in each block that follows. */
+/** Parses an old GNU sparse map (type `S`): 4 parts fit into the header, and 21 into each following block. */
 export function oldSparseParts(block: Uint8Array, isHeader: boolean): { parts: SparsePart[]; more: boolean } {
   const [start, count, flag] = isHeader ? [386, 4, 482] : [0, 21, 504];
   const parts: SparsePart[] = [];

@@ -3,14 +3,14 @@ import type { FileAttributes } from "../../../platform/archives.ts";
 /** One entry of an archive. Its strings hold a character for each byte, since names need not be UTF-8. */
 export interface TarEntry extends FileAttributes {
   readonly path: string;
-  /** `name`: another name of the file at `link`, a path of the archive. */
+  /** `name` is a hard link to the archive path in `link`, and `link` is a symlink. */
   readonly kind: "file" | "directory" | "link" | "name" | "character" | "block" | "fifo";
   /** The size of a file, including its holes. */
   readonly sizeBytes: number;
   readonly link: string;
   readonly major: number;
   readonly minor: number;
-  /** Attributes such as `security.capability`. */
+  /** Extended attributes, such as `security.capability`. */
   readonly extended: ReadonlyMap<string, Uint8Array>;
 }
 
@@ -20,7 +20,7 @@ export class TarError extends Error {
 
 export const blockBytes = 512;
 
-/** Up to the next block. */
+/** Returns the number of padding bytes up to the next block boundary. */
 export function paddingOf(sizeBytes: number): number {
   return (blockBytes - sizeBytes % blockBytes) % blockBytes;
 }

@@ -16,7 +16,7 @@ const octalLimit = 8 ** 11;
 /** The two blocks of zeros that end an archive. */
 export const tarEnd: Uint8Array = new Uint8Array(2 * blockBytes);
 
-/** A file that nobody in particular owns. Texts as in {@linkcode TarEntry}. */
+/** Returns an entry with default attributes, owned by root. Strings are encoded as in {@linkcode TarEntry}. */
 export function plainEntry(entry: Partial<TarEntry> & Pick<TarEntry, "path" | "kind">): TarEntry {
   return {
     sizeBytes: 0,
@@ -81,6 +81,6 @@ function headerOf(entry: TarEntry, type: string): Uint8Array<ArrayBuffer> {
   return block;
 }
 
-/** A text as a name in an archive, and back. */
+/** Converts a string to an archive name, which has one character per UTF-8 byte. `textOfTar` is the inverse. */
 export const tarText = (text: string): string => toLatin1(utf8(text));
 export const textOfTar = (name: string): string => fromUtf8(fromLatin1(name));
