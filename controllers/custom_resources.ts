@@ -8,14 +8,14 @@ import type { Watched } from "./look_up.ts";
 export interface CustomInformers {
   /** Returns the resources that are watched now. */
   watched(): readonly Watched[];
-  /** Calls `listener` for each informer, when it begins. */
+  /** Calls `listener` for each current and future informer. */
   onWatched(listener: (watched: Watched) => void): void;
-  /** Calls `listener` for each informer that ends because its definition is gone, and every object with it. */
+  /** Calls `listener` when an informer stops because its CRD, and thus all its objects, were deleted. */
   onUndefined(listener: (watched: Watched) => void): void;
   stop(): void;
 }
 
-/** An informer for each established definition's objects, as long as it is defined. */
+/** Runs an informer for each established CRD for as long as the CRD exists. */
 export function followDefinitions(
   definitions: Informer<CustomResourceDefinition>,
   inform: (info: ResourceInfo) => Informer<KubeObject>,

@@ -12,7 +12,7 @@ import { controllerFor } from "./object_controller.ts";
 import { claimable, followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
 
-/** Nodes on which the pods of one generation of a DaemonSet failed. A new generation is tried at once. */
+/** The failed-pod back-off by node, for one generation of a DaemonSet. A new generation resets it. */
 interface Failures {
   readonly of: string;
   readonly nodes: Map<string, FailedPod>;
@@ -56,7 +56,7 @@ export function daemonSetController(informers: Informers): Controller {
   });
 }
 
-/** Heartbeats change nodes all the time; only what decides about daemons wakes a DaemonSet, and only one it matters to. */
+/** Requeues a DaemonSet only when a node change affects its eligibility, so that heartbeats are ignored. */
 function followNodes({ daemonSets, nodes }: Informers, enqueue: Enqueue): void {
   function enqueueWhere(changed: (verdictOf: (node: Readonly<Node>) => NodeEligibility) => boolean): void {
     for (const daemonSet of daemonSets.list()) {

@@ -20,7 +20,7 @@ export function deploymentController(informers: Informers): Controller {
     subscribe(enqueue) {
       const wakeOwner = ownerEnqueuer("Deployment", deployments, enqueue);
       followOwned(replicaSets, wakeOwner);
-      // Recreate waits for the last old pod to be gone; that event reaches no ReplicaSet that still exists, perhaps.
+      // The Recreate strategy waits for the last old pod's deletion, which may not trigger any ReplicaSet update.
       pods.subscribe({
         deleted(pod) {
           const owner = controllerOf(pod.metadata);
@@ -41,7 +41,7 @@ export function deploymentController(informers: Informers): Controller {
         deployment,
         replicaSets: [...owned, ...replicaSets.byIndex(index.orphan, namespace)],
         pods: recreate ? owned.flatMap(podsOf) : [],
-        // Seldom asked for, and the name is a hash of the whole template.
+        // Compute this lazily, because it is rarely needed and hashes the whole template.
         get namesake() {
           return replicaSets.get(`${namespace}/${replicaSetName(deployment)}`);
         },

@@ -18,7 +18,7 @@ import type { Controller } from "./runner.ts";
 
 type Replicated = Deployment | ReplicaSet | ReplicationController | StatefulSet;
 
-/** Keeps the status of PodDisruptionBudgets, by which evictions are allowed. */
+/** Maintains the status of PodDisruptionBudgets, which the eviction API checks. */
 export function disruptionController(informers: Informers, client: RestClient): Controller {
   const { deployments, podDisruptionBudgets, pods, replicaSets, replicationControllers, statefulSets } = informers;
 

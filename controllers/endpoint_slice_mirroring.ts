@@ -6,7 +6,7 @@ import { index, type Informers } from "./informers.ts";
 import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
-/** Mirrors Endpoints that people keep by hand into slices. Keys are those of the Endpoints, and of their Service. */
+/** Mirrors user-managed Endpoints to EndpointSlices. A key identifies both the Endpoints and their Service. */
 export function endpointSliceMirroringController(informers: Informers): Controller {
   const { endpoints, endpointSlices, services } = informers;
   return {
@@ -17,7 +17,7 @@ export function endpointSliceMirroringController(informers: Informers): Controll
     subscribe(enqueue) {
       const own = (object: Readonly<KubeObject>) => enqueue(keyOf(object));
       onLatest(endpoints, own, own);
-      // Whether a Service has a selector decides whose its slices are.
+      // A Service's selector determines whether its Endpoints are mirrored.
       onLatest(services, own, own);
       const ofSlice = ({ metadata }: Readonly<KubeObject>) => {
         const name = metadata?.labels?.[serviceNameLabel];

@@ -9,7 +9,7 @@ import { followServicePods, podsOfService } from "./service_pods.ts";
 /** Keeps the Endpoints object of each Service that has a selector. */
 export function endpointsController(informers: Informers): Controller {
   const { endpoints, services } = informers;
-  /** Uids of the Endpoints that were there when their Service was deleted. */
+  /** The UIDs of the Endpoints that existed when their Service was deleted. */
   const left = new Map<string, string | undefined>();
   const triggers = new Map<string, Triggers>();
 

@@ -34,7 +34,9 @@ export class ActionError extends Error {
   }
 }
 
-/** Carries `actions` out in order, stopping at the first that fails (an {@linkcode ActionError}) or when `signal` aborts. */
+/**
+ * Runs `actions` in order. Stops when `signal` aborts or at the first failure, thrown as an {@linkcode ActionError}.
+ */
 export async function execute(
   key: string,
   actions: readonly Action[],
@@ -70,12 +72,12 @@ async function run(
     case "announce":
       return announce(deps, action.event, {});
     case "create": {
-      const created = await announced(action, deps, action.object, () => client.create(action.info, action.object));
+      const created = await withEvents(action, deps, action.object, () => client.create(action.info, action.object));
       return wrote(created);
     }
     case "createMany":
       return await slowStart(action.objects, signal, async (object) => {
-        wrote(await announced(action, deps, object, () => client.create(action.info, object)));
+        wrote(await withEvents(action, deps, object, () => client.create(action.info, object)));
       });
     case "update":
       return wrote(await client.update(action.info, action.object));
@@ -92,13 +94,13 @@ async function run(
         ...(subresource === undefined ? {} : { subresource }),
       };
       const body = { ...patch, metadata };
-      return wrote(await announced(action, deps, object, () => client.patch(action.info, target, "merge", body)));
+      return wrote(await withEvents(action, deps, object, () => client.patch(action.info, target, "merge", body)));
     }
     case "delete":
       return await inBatches(action.objects, limits.maxBatch, signal, async (object) => {
         const { uid = "", resourceVersion, name = "", namespace } = object.metadata ?? {};
         const { gracePeriodSeconds, propagationPolicy, sameVersion } = action;
-        await announced(action, deps, object, async () => {
+        await withEvents(action, deps, object, async () => {
           try {
             await client.delete(action.info, name, namespace, {
               preconditions: {
@@ -137,7 +139,9 @@ function informerOf(action: Action, deps: ExecuteDeps): Watched["informer"] | un
     : deps.watched.find(({ info }) => info.type === action.info.type)?.informer;
 }
 
-/** A few first, then twice as many each time: when all would fail alike (a quota, say), few are tried. */
+/**
+ * Runs `work` in batches that double in size, so that a failure common to all items (such as a quota) costs few calls.
+ */
 async function slowStart<T>(items: readonly T[], signal: AbortSignal, work: (item: T) => Promise<void>): Promise<void> {
   let size = limits.slowStartInitialBatch;
   for (let at = 0; at < items.length && !signal.aborted;) {
@@ -148,7 +152,7 @@ async function slowStart<T>(items: readonly T[], signal: AbortSignal, work: (ite
   }
 }
 
-/** Stops after the first batch in which something fails. */
+/** Runs `work` in batches, and stops after the first batch that has a failure. */
 export async function inBatches<T>(
   items: readonly T[],
   size: number,
@@ -165,12 +169,12 @@ async function allOf<T>(items: readonly T[], work: (item: T) => Promise<void>): 
   if (failures.length > 0) throw failures.find((error) => !isRefusal(error)) ?? failures[0];
 }
 
-/** Whether the write certainly did not happen. */
+/** Returns whether the error proves that the write was not applied. */
 function isRefusal(error: unknown): boolean {
   return error instanceof ApiError && error.code < 500;
 }
 
-/** An owner that was deleted with the orphan policy, and adopts by a lagging view, would take its orphans along. */
+/** Checks live that an adopter is not being deleted. Otherwise it could re-adopt, and so delete, its orphans. */
 async function confirmAlive(client: RestClient, { info, object }: Adopter): Promise<void> {
   const { name = "", namespace, uid } = object.metadata ?? {};
   const { metadata } = await client.get(info, name, namespace);
@@ -179,7 +183,7 @@ async function confirmAlive(client: RestClient, { info, object }: Adopter): Prom
   }
 }
 
-async function announced(
+async function withEvents(
   action: { readonly done?: PendingEvent; readonly failed?: PendingEvent },
   deps: ExecuteDeps,
   object: Readonly<KubeObject>,
@@ -191,7 +195,7 @@ async function announced(
     if (action.done !== undefined) announce(deps, action.done, { name });
     return result;
   } catch (error) {
-    // That a name is taken, or a version old, often means that the informer is behind: no news for users, and none upstream.
+    // AlreadyExists and Conflict usually mean a stale informer. Like upstream, record no event for them.
     if (
       action.failed !== undefined && !isNamespaceTerminating(error) && !isAlreadyExists(error) && !isConflict(error)
     ) {
@@ -208,7 +212,7 @@ function announce(deps: ExecuteDeps, event: PendingEvent, values: { name?: strin
   (own ?? deps.recorder).event(referenceTo(event.info, event.about), event.type, event.reason, message);
 }
 
-/** Creating in a namespace that is going away is pointless, not a failure. */
+/** Returns whether a create failed because the namespace is terminating, which is not treated as an error. */
 function isNamespaceTerminating(error: unknown): boolean {
   return error instanceof ApiError && error.hasCause("NamespaceTerminating");
 }

@@ -5,18 +5,18 @@ import type { RestClient } from "../client/mod.ts";
 export interface Extensions {
   /** Namespaced kinds whose objects can be listed and deleted. */
   readonly resources: readonly ResourceInfo[];
-  /** Group versions whose server does not say what it has: `metrics.k8s.io/v1beta1`. */
+  /** The group versions whose discovery failed, such as `metrics.k8s.io/v1beta1`. */
   readonly silent: readonly string[];
 }
 
-/** Discovers the namespaced resources of extension API servers, whose objects also go with a namespace. */
+/** Discovers the namespaced resources of extension API servers, which namespace deletion must also remove. */
 export async function extensionResources(client: RestClient): Promise<Extensions> {
   const { items } = await client.list<APIService>(apiServices);
   const remote = items.flatMap(({ spec }) => spec?.service === undefined ? [] : [{ group: "", version: "", ...spec }]);
   const found = await Promise.all(remote.map(async ({ group, version }) => {
     const groupVersion = `${group}/${version}`;
     const answer = await client.raw(`/apis/${groupVersion}`).catch(() => null);
-    // The apiserver passes the extension's own response on, which may be anything.
+    // Validate the response, because the apiserver proxies it from the extension unchecked.
     const list = answer?.ok === true ? await answer.json().catch(() => null) as Partial<APIResourceList> | null : null;
     await answer?.body?.cancel().catch(() => {});
     return { groupVersion, resources: Array.isArray(list?.resources) ? list.resources : null, group, version };

@@ -17,19 +17,19 @@ import { type GroupKind, groupOf, isOf, type Watched } from "./look_up.ts";
 import type { Controller, ReconcileContext } from "./runner.ts";
 
 /**
- * The graph of owners and dependents is the informers themselves: their `owner` index gives the dependents of a uid. Keys
- * are `type key`, e.g. `io.k8s.api.core.v1.Pod default/web`.
+ * Creates the garbage collector. It keeps no graph of its own: the informers' `owner` index maps a UID to its
+ * dependents. Keys are `type key`, such as `io.k8s.api.core.v1.Pod default/web`.
  */
 export function garbageCollector(informers: Informers, client: RestClient): Controller {
-  /** Owners found absent, by {@linkcode placeOf}. A uid never comes back. */
+  /** The owners confirmed to be absent, keyed by {@linkcode ownerKeyOf}. UIDs are never reused. */
   const absent = new Set<string>();
-  /** Names of the definitions that were seen to go, by `group/Kind`. */
+  /** The names of the CRDs whose deletion was observed, by `group/Kind`. */
   const undefinedKinds = new Map<string, string>();
-  /** Kinds whose objects are not known yet, and since when that is waited for. */
+  /** The informers that have not synced yet, with the time at which the wait began. */
   const unlisted = new Map<Watched, number>();
 
-  /** Whether there may be dependents that no informer shows yet: a kind was defined just now, or nothing can list it. */
-  function mayHide(now: number): boolean {
+  /** Returns whether an unsynced informer, for a new or unlistable kind, may be hiding dependents. */
+  function mayHaveUnseenDependents(now: number): boolean {
     let waits = false;
     for (const watched of informers.all) {
       if (watched.informer.hasSynced) unlisted.delete(watched);
@@ -41,13 +41,14 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     return waits;
   }
 
-  /** Whether some informer may not show a dependent yet that was made before `owner` was deleted. */
+  /** Returns whether an informer may still lack a dependent that was created before `owner` was deleted. */
   async function lagsBehind({ metadata }: Readonly<KubeObject>, { now, rebase }: ReconcileContext): Promise<boolean> {
     if (metadata?.deletionTimestamp === undefined) return true;
-    // A custom kind may be out of order for good, by its conversion webhook.
-    const patient = now - rebase(parseTime(metadata?.deletionTimestamp ?? "") ?? now) < limits.unlistedKindMs;
+    // Wait for custom kinds only up to a limit, because a broken conversion webhook can stall one indefinitely.
+    const waitsForCustomKinds =
+      now - rebase(parseTime(metadata?.deletionTimestamp ?? "") ?? now) < limits.unlistedKindMs;
     const asked = informers.all.filter(({ info, informer }) =>
-      informer.hasSynced && (patient || preferred.includes(info)) &&
+      informer.hasSynced && (waitsForCustomKinds || preferred.includes(info)) &&
       (info.namespaced || metadata?.namespace === undefined)
     );
     const reached = await Promise.all(asked.map(({ informer }) => informer.reaches(metadata?.resourceVersion ?? "")));
@@ -64,7 +65,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     return informers.all.find(({ info }) => isOf(info, reference));
   }
 
-  /** Empty where no informer shows it. */
+  /** Returns the owner from the informer cache, or an empty object if it is not there. */
   function cachedOwner({ metadata }: Readonly<KubeObject>, reference: Readonly<OwnerReference>): Readonly<KubeObject> {
     const owner = watchedOf(reference);
     return owner?.informer.get(owner.info.namespaced ? `${metadata?.namespace}/${reference.name}` : reference.name) ??
@@ -76,10 +77,10 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     reference: Readonly<OwnerReference>,
     context: ReconcileContext,
   ): Promise<OwnerState> {
-    // An incomplete reference proves no absence.
+    // An incomplete reference cannot prove that the owner is absent.
     if (!reference.apiVersion || !reference.name || !reference.uid) return "unresolvable";
     const watched = watchedOf(reference);
-    if (watched === undefined) return await wentWithItsKind(reference) ? "absent" : "unresolvable";
+    if (watched === undefined) return await wasCrdDeleted(reference) ? "absent" : "unresolvable";
     const { info, informer } = watched;
     const namespace = dependent.object.metadata?.namespace;
     if (info.namespaced && namespace === undefined) {
@@ -94,11 +95,11 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     }
     const inNamespace = info.namespaced ? namespace : undefined;
     const key = inNamespace === undefined ? reference.name : `${inNamespace}/${reference.name}`;
-    const place = placeOf(info, key, reference.uid);
+    const place = ownerKeyOf(info, key, reference.uid);
     if (absent.has(place)) return "absent";
     const cached = informer.get(key);
     if (cached?.metadata?.uid === reference.uid) return existing(cached);
-    // The informer may lag behind the dependent's: only a live look proves absence. By a list, which is allowed of any kind.
+    // Confirm absence with a live request, since the cache may lag. Use a list, which RBAC allows for every kind.
     const { items: [live] } = await client.list<KubeObject>(info, {
       fieldSelector: `metadata.name=${reference.name}`,
       ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
@@ -108,8 +109,8 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     return "absent";
   }
 
-  /** A kind that nobody has heard of may be defined any moment, with its objects restored: of that one nothing is known. */
-  async function wentWithItsKind({ apiVersion, kind }: Readonly<OwnerReference>): Promise<boolean> {
+  /** Returns whether the owner's CRD was deleted. A kind that was never seen does not count: it may yet be restored. */
+  async function wasCrdDeleted({ apiVersion, kind }: Readonly<OwnerReference>): Promise<boolean> {
     const name = undefinedKinds.get(`${groupOf(apiVersion)}/${kind}`);
     if (name === undefined) return false;
     const { items } = await client.list(customResourceDefinitions, { fieldSelector: `metadata.name=${name}` });
@@ -126,7 +127,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     workers: 20,
     keys: () =>
       informers.all.flatMap(({ info, informer }) =>
-        informer.list().filter(concerns).map((object) => `${info.type} ${keyOf(object)}`)
+        informer.list().filter(needsProcessing).map((object) => `${info.type} ${keyOf(object)}`)
       ),
     subscribe(enqueue) {
       function enqueueAll(found: readonly Dependent[]): void {
@@ -142,7 +143,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
       }
       informers.customResourceDefinitions.subscribe({
         added: ({ spec }) => void undefinedKinds.delete(`${spec.group}/${spec.names.kind}`),
-        // The CRD's objects are gone too, whether or not a watch has shown them and their deletion.
+        // The CRD's objects are deleted too, even if no watch event reported them.
         deleted({ metadata, spec: { group }, status }) {
           const kind = status?.acceptedNames?.kind ?? "";
           forgetOldest(undefinedKinds.set(`${group}/${kind}`, metadata?.name ?? ""));
@@ -159,14 +160,14 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
             if (owner === undefined) continue;
             const namespace = object.metadata?.namespace ?? "";
             const key = owner.info.namespaced ? `${namespace}/${reference.name}` : reference.name;
-            // Only an owner in deletion waits for its dependents.
+            // Only an owner that is being deleted waits for its dependents.
             if (owner.informer.get(key)?.metadata?.deletionTimestamp === undefined) continue;
             enqueue(`${owner.info.type} ${key}`);
           }
         };
         informer.subscribe({
           added(object) {
-            if (concerns(object)) enqueue(`${info.type} ${keyOf(object)}`);
+            if (needsProcessing(object)) enqueue(`${info.type} ${keyOf(object)}`);
           },
           updated(old, object) {
             const key = `${info.type} ${keyOf(object)}`;
@@ -183,7 +184,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
           },
           deleted(object) {
             const uid = object.metadata?.uid ?? "";
-            remember(placeOf(info, keyOf(object), uid));
+            remember(ownerKeyOf(info, keyOf(object), uid));
             enqueueAll(dependentsOf(uid));
             enqueueOwners(object);
           },
@@ -194,8 +195,11 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
       const space = key.indexOf(" ");
       const watched = informers.all.find(({ info }) => info.type === key.slice(0, space));
       const object = watched?.informer.get(key.slice(space + 1));
-      if (watched === undefined || object === undefined || !concerns(object)) return;
-      if (holdsDependents(object) && (mayHide(context.now - context.steppedMs) || await lagsBehind(object, context))) {
+      if (watched === undefined || object === undefined || !needsProcessing(object)) return;
+      if (
+        holdsDependents(object) &&
+        (mayHaveUnseenDependents(context.now - context.steppedMs) || await lagsBehind(object, context))
+      ) {
         await context.execute({ actions: [], requeueAfterMs: limits.ownWritePollMs });
         return;
       }
@@ -208,12 +212,13 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
         })),
       );
       for (const { reference, state } of owners) {
-        // Taken for one without dependents, it would go at once, and its waiting owner before them.
+        // Wait for the informers, or the object could seem to have no dependents and let its owner be deleted before
+        // them.
         if (state === "waiting" && await lagsBehind(cachedOwner(object, reference), context)) {
           return await context.execute({ actions: [], requeueAfterMs: limits.ownWritePollMs });
         }
       }
-      // Every new pod comes here, and looking for dependents asks every informer.
+      // Fast path for every new pod, because finding dependents queries all informers.
       if (!holdsDependents(object) && owners.every(({ state }) => state === "solid")) return;
       const dependents = dependentsOf(object.metadata?.uid ?? "");
       await context.execute(reconcileGarbage({ info, object, owners, dependents }));
@@ -221,8 +226,10 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
   };
 }
 
-/** Not the uid alone: that it is absent where a wrong reference looks for it says nothing of where it is. */
-function placeOf(info: ResourceInfo, key: string, uid: string): string {
+/**
+ * Returns an owner's cache key. The UID is not enough, because a wrong reference may look for it in the wrong place.
+ */
+function ownerKeyOf(info: ResourceInfo, key: string, uid: string): string {
   return `${info.type} ${key} ${uid}`;
 }
 
@@ -238,14 +245,14 @@ function existing(owner: Readonly<KubeObject>): OwnerState {
     : "solid";
 }
 
-/** In deletion, and not to go before something is done about its dependents. */
+/** Returns whether the object is being deleted with a foreground or orphan finalizer. */
 function holdsDependents(object: Readonly<KubeObject>): boolean {
   const finalizers = object.metadata?.finalizers ?? [];
   return object.metadata?.deletionTimestamp !== undefined &&
     (finalizers.includes(foregroundFinalizer) || finalizers.includes(orphanFinalizer));
 }
 
-/** Whether garbage collection has anything to do with it now. */
-function concerns(object: Readonly<KubeObject>): boolean {
+/** Returns whether the garbage collector needs to process the object. */
+function needsProcessing(object: Readonly<KubeObject>): boolean {
   return (object.metadata?.ownerReferences ?? []).length > 0 || holdsDependents(object);
 }

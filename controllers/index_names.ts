@@ -1,11 +1,11 @@
 /** Index names. Every informer has `owner` and `namespace`. */
 export const index = {
-  /** Uids of the owners. */
+  /** The UIDs of the object's owners. */
   owner: "owner",
   namespace: "namespace",
-  /** Uid of the controlling owner. */
+  /** The UID of the controlling owner. */
   controller: "controller",
-  /** The namespace of what nothing controls. */
+  /** The namespace of an object that has no controller. */
   orphan: "orphan",
   /** Name of the node that a pod is bound to. */
   node: "node",
@@ -13,9 +13,9 @@ export const index = {
   service: "service",
   /** `namespace/name` of the claims that a pod needs. */
   claim: "claim",
-  /** `namespace/name` of the claim that a volume is kept for. */
+  /** `namespace/name` of the claim that a volume is reserved for. */
   claimed: "claimed",
-  /** Storage class of a volume that is nobody's. */
+  /** The storage class of an unclaimed volume. */
   freeClass: "freeClass",
   /** Storage class of a claim that has no volume yet. */
   pendingClass: "pendingClass",
@@ -25,7 +25,7 @@ export const index = {
   clusterAddress: "clusterAddress",
   /** Addresses of a Service's load balancer. */
   ingressAddress: "ingressAddress",
-  /** The `loadBalancerIP` of a Service that waits for an address; "" where any will do. */
+  /** The `loadBalancerIP` of a Service that is waiting for an address, or "" if it accepts any. */
   awaitedAddress: "awaitedAddress",
   /** `namespace/name` of the ResourceClaims and templates that a pod names. */
   devices: "devices",

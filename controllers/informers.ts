@@ -72,11 +72,11 @@ import * as limits from "./limits.ts";
 export { index };
 
 export interface Informers extends Readonly<ReturnType<typeof openInformers>> {
-  /** Everything that is watched now: custom resources come and go with their definitions. */
+  /** All current informers. Those for custom resources are added and removed with their CRDs. */
   readonly all: readonly Watched[];
-  /** Calls `listener` for all that is watched, now and later. */
+  /** Calls `listener` for each current and future informer. */
   onWatched(listener: (watched: Watched) => void): void;
-  /** Calls `listener` for each kind that is gone, with all of its objects: no change may have told of their end. */
+  /** Calls `listener` when a kind is deleted. Its objects may be gone without any deletion event. */
   onUndefined(listener: (watched: Watched) => void): void;
   start(): void;
   stop(): void;
@@ -98,8 +98,8 @@ const controlled = {
 };
 
 /**
- * A copy of what the controllers read, and of who owns whom among all other kinds but Events: the garbage collector
- * knows no other owners and dependents. Bodies that nobody reads are not kept.
+ * Creates informers for the objects that controllers read, and metadata-only informers for the garbage collector for
+ * all other kinds except Events.
  */
 export function createInformers(client: RestClient, deps: InformerDeps, gates: readonly FeatureGate[] = []): Informers {
   const all: Watched[] = [];
@@ -110,17 +110,17 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
       ...options,
       indexers: { ...common, ...options.indexers },
     }, deps);
-    // Seen as any object, it is only read through the fields that all objects have.
+    // The cast is safe because these informers are read only through fields common to all objects.
     all.push({ info, informer: informer as unknown as Informer<KubeObject> });
     return informer;
   }
   const informers = openInformers(inform, gates);
-  // A new leader begins with these: who owns whom among the others may be learnt while it works.
+  // A new leader waits only for these. The metadata-only informers may sync while it runs.
   const synced = Promise.all(all.map(({ informer }) => informer.synced)).then(() => {});
   const onlyMetadata = { transform: ({ metadata }: KubeObject) => bare(metadata) };
   const read = new Set(all.map(({ info }) => info));
   for (const info of resources.preferred) {
-    // Nothing owns or is owned by an Event (upstream: DefaultIgnoredResources), and there are the most of them.
+    // Skip Events, which are numerous and take no part in ownership (upstream's DefaultIgnoredResources).
     if (info.kind !== "Event" && !read.has(info)) inform<KubeObject>(info, onlyMetadata);
   }
   if (gates.includes("GenericWorkload")) {
@@ -163,7 +163,7 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
 
 type Inform = <T extends KubeObject>(info: ResourceInfo, options?: InformerOptions<T>) => Informer<T>;
 
-/** Opens the informers whose objects the controllers read. Those behind a feature gate are undefined without it. */
+/** Creates the informers that the controllers read. Feature-gated ones are undefined if their gate is off. */
 function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
   return {
     certificateSigningRequests: inform<CertificateSigningRequest>(resources.certificateSigningRequests),
@@ -269,13 +269,13 @@ function bare(metadata: KubeObject["metadata"]): KubeObject {
   return withoutManagedFields(metadata === undefined ? {} : { metadata });
 }
 
-/** Definitions are large, and only who they are is read. */
+/** Drops a CRD's schemas, which are large and never read. */
 function withoutSchemas(definition: CustomResourceDefinition): CustomResourceDefinition {
   for (const version of definition.spec.versions) delete version.schema;
   return withoutManagedFields(definition);
 }
 
-/** Changes the object it is handed: a transform owns what was just parsed. */
+/** Removes managedFields in place, which is safe because a transform owns the freshly parsed object. */
 export function withoutManagedFields<T extends KubeObject>(object: T): T {
   if (object.metadata !== undefined) delete object.metadata.managedFields;
   return object;

@@ -13,7 +13,7 @@ import * as limits from "./limits.ts";
 import { claimable, followOwned, onLatest, ownerEnqueuer } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
-/** Keys of pods that no Job will count; a Job's key is `namespace/name`, and no namespace begins so. */
+/** The queue key prefix for pods that no Job will count. It cannot clash with a Job's `namespace/name`. */
 const strayPrefix = "stray pod ";
 
 export function jobController(informers: Informers): Controller {
@@ -47,7 +47,7 @@ export function jobController(informers: Informers): Controller {
       });
       const wakeOwner = ownerEnqueuer(info.kind, jobs, enqueue);
       followOwned(pods, (pod) => {
-        // The Job may be on its way here: a pod that seems a stray is looked at again before it is let go.
+        // Recheck a seemingly orphaned pod after a delay, because its Job may not be in the cache yet.
         if (isStrayNow(pod)) enqueue(strayPrefix + keyOf(pod), limits.strayPodMs);
         wakeOwner(pod);
       });
@@ -72,7 +72,7 @@ export function jobController(informers: Informers): Controller {
       try {
         await context.execute(decision);
       } catch (error) {
-        // A decision that was not stored is made again, and the same pods would then count as new failures twice.
+        // Keep the old record if the status write failed, or the retry would count the same failures twice.
         const kind = error instanceof ActionError ? error.action.kind : "updateStatus";
         isStored = kind !== "updateStatus";
         throw error;

@@ -12,15 +12,15 @@ import { catchUp } from "./look_up.ts";
 import { onAnyChange } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
-/** Made by the apiserver; here only if it was deleted, or the apiserver is of an older version. */
+/** The apiserver creates this ConfigMap. This controller does so only if it was deleted or the apiserver is older. */
 const metadata = { namespace: "kube-system", name: "kube-apiserver-legacy-service-account-token-tracking" };
 
-/** Retires unused tokens that their ServiceAccount lists in `secrets`, as Kubernetes made them before 1.24. */
+/** Retires unused pre-1.24 auto-generated tokens, which their ServiceAccount lists in `secrets`. */
 export function legacyTokenCleaner(
   { configMaps, pods, secrets, serviceAccounts }: Informers,
   client: RestClient,
 ): Controller {
-  const concerns = (secret: Readonly<Secret>) => accountNameOf(secret) !== undefined;
+  const isTokenSecret = (secret: Readonly<Secret>) => accountNameOf(secret) !== undefined;
 
   function plan(secret: Readonly<Secret>, now: number): Action[] {
     const { namespace = "", name = "" } = secret.metadata ?? {};
@@ -42,12 +42,12 @@ export function legacyTokenCleaner(
     name: "legacy-serviceaccount-token-cleaner",
     workers: 1,
     objects: secrets,
-    keys: () => secrets.list().filter(concerns).map(keyOf),
-    subscribe: (enqueue) => onAnyChange(secrets, (secret) => concerns(secret) && enqueue(keyOf(secret))),
+    keys: () => secrets.list().filter(isTokenSecret).map(keyOf),
+    subscribe: (enqueue) => onAnyChange(secrets, (secret) => isTokenSecret(secret) && enqueue(keyOf(secret))),
     async sync(key, context) {
       const secret = secrets.get(key);
-      if (secret === undefined || !concerns(secret)) return;
-      // A step forward must not age a token.
+      if (secret === undefined || !isTokenSecret(secret)) return;
+      // Discount forward clock steps, so that they cannot age a token.
       const now = context.now - Math.max(0, context.steppedMs);
       if (plan(secret, now).length > 0) await catchUp(client, [pods, serviceAccounts]);
       await context.execute(decide(plan(secret, now), limits.requestLookMs));

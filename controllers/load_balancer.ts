@@ -13,7 +13,7 @@ import {
 import { index, type Informers } from "./informers.ts";
 import type { Controller } from "./runner.ts";
 
-/** Gives Services of type LoadBalancer an address of `cidr`; the proxies answer there. */
+/** Assigns addresses from `cidr` to LoadBalancer Services. The proxies serve those addresses. */
 export function loadBalancerController({ services }: Informers, cidr: string): Controller {
   const range = must(parseCidr(cidr), `not a range of addresses: ${cidr}`);
   const concerns = (service: Readonly<Service>) =>

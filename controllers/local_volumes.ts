@@ -2,17 +2,17 @@ import { fromUtf8 } from "../base/bytes.ts";
 import type { Disk, Platform, Processes } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 
-/** Where volumes lie that the cluster makes itself: a directory each, on the disk that the workers of one machine share. */
+/** Stores the cluster's built-in volumes, one directory each, on the disk that a machine's workers share. */
 export interface LocalVolumes {
   /** @return the directory's path */
   make(name: string): Promise<string>;
-  /** With all that is in it. Asked by name: no object can make it remove anything else. */
+  /** Deletes a volume recursively. It takes a name, not a path, so that no API object can direct it elsewhere. */
   remove(name: string): Promise<void>;
-  /** Absent: there are no snapshots and no clones. */
+  /** Snapshot and clone support, if available. */
   readonly copies?: LocalCopies;
 }
 
-/** Names of volumes and snapshots. A copy appears whole or not at all, and one that is there is not made again. */
+/** Copies between named volumes and snapshots. It is atomic, and does nothing if the target exists. */
 type Copy = (names: { readonly from: string; readonly to: string }) => Promise<string>;
 
 export interface LocalCopies {
@@ -24,15 +24,17 @@ export interface LocalCopies {
   discard(snapshot: string): Promise<void>;
 }
 
-type CopyDeps = Pick<Platform, "processes" | "random"> & { /** Where tar is looked for. */ readonly path: string };
+type CopyDeps = Pick<Platform, "processes" | "random"> & {
+  /** The PATH in which to find tar. */ readonly path: string;
+};
 
-/** @param directory absolute; made when the first volume is */
+/** @param directory an absolute path, created with the first volume */
 export function createLocalVolumes(disk: Disk, directory: string, deps?: CopyDeps): LocalVolumes {
   return {
     async make(name) {
       const path = `${directory}/${checked(name)}`;
       await disk.mkdir(path);
-      // Any user of any image writes there.
+      // Containers may run as any user, so make the directory world-writable.
       await disk.setMode(path, 0o777);
       return path;
     },
@@ -41,7 +43,7 @@ export function createLocalVolumes(disk: Disk, directory: string, deps?: CopyDep
   };
 }
 
-/** Handles come from API objects. No name begins with a dot, so none is one of our own directories. */
+/** Validates a name from an API object. A leading dot is rejected because internal directories use it. */
 function isName(name: string): boolean {
   return /^\w[\w.-]*$/.test(name);
 }
@@ -52,8 +54,8 @@ function checked(name: string): string {
 }
 
 /**
- * A snapshot is a tar file. GNU tar walks by open directories and follows no link, which matters because a pod may change
- * the volume meanwhile; and it keeps owners, hard links, holes and attributes.
+ * Implements snapshots as tar files. GNU tar traverses by directory descriptor and follows no symlink, so a pod may
+ * safely change the volume meanwhile. It preserves owners, hard links, holes and attributes.
  */
 function createCopies(disk: Disk, directory: string, { processes, random, path }: CopyDeps): LocalCopies {
   const volume = (name: string) => `${directory}/${checked(name)}`;
@@ -71,7 +73,7 @@ function createCopies(disk: Disk, directory: string, { processes, random, path }
     try {
       if (await disk.inspect(target) !== null) return target;
       await disk.mkdir(drafts);
-      // The tar of a controller manager that was killed may still be writing its own.
+      // Use a unique path, because a tar started by a killed controller manager may still be writing.
       const draft = `${drafts}/${random.uuid()}`;
       await fill(draft);
       await disk.rename(draft, target);
@@ -112,12 +114,12 @@ async function tar(processes: Processes, PATH: string, args: readonly string[]):
     ownGroup: false,
   });
   await child.stdout.cancel();
-  let complaints = "";
+  let stderrText = "";
   for await (const chunk of child.stderr) {
-    complaints = (complaints + fromUtf8(chunk)).slice(0, limits.tarErrorChars);
+    stderrText = (stderrText + fromUtf8(chunk)).slice(0, limits.tarErrorChars);
   }
   const { code } = await child.exited;
-  // GNU tar ends with 1, and says nothing here, when a file changed while it was read.
-  if (code === 0 || (code === 1 && complaints === "")) return;
-  throw new Error(`tar ended with ${code}: ${complaints.trim()}`);
+  // GNU tar exits with 1, and here prints nothing, if a file changed while it was being read.
+  if (code === 0 || (code === 1 && stderrText === "")) return;
+  throw new Error(`tar ended with ${code}: ${stderrText.trim()}`);
 }

@@ -1,4 +1,4 @@
-/** Finding what an object refers to. */
+/** Helpers that resolve references between objects. */
 import type { KubeObject } from "../api/meta.ts";
 import { namespaces, type ResourceInfo } from "../api/resources.ts";
 import { errorFromBody } from "../api/status.ts";
@@ -6,18 +6,18 @@ import { type Informer, isNotFound, type RestClient } from "../client/mod.ts";
 
 export type GroupKind = Pick<ResourceInfo, "group" | "kind">;
 
-/** Every version of a group shows the same objects, under the same uids. */
+/** Returns whether a reference is to this group and kind. The version is ignored: all versions share their objects. */
 export function isOf(info: GroupKind, reference: { readonly apiVersion?: string; readonly kind: string }): boolean {
   return info.kind === reference.kind && info.group === groupOf(reference.apiVersion ?? "");
 }
 
-/** `apps` of `apps/v1`; "" for the core group. */
+/** Returns the group of an apiVersion: `apps` for `apps/v1`, and "" for the core group. */
 export function groupOf(apiVersion: string): string {
   const slash = apiVersion.indexOf("/");
   return slash < 0 ? "" : apiVersion.slice(0, slash);
 }
 
-/** The object as it is now, for decisions that a lagging informer must not make; undefined: there is none. */
+/** Reads an object from the API, bypassing the possibly stale cache. Returns undefined if it does not exist. */
 export async function lookUp<T extends KubeObject>(
   client: RestClient,
   info: ResourceInfo,
@@ -32,20 +32,20 @@ export async function lookUp<T extends KubeObject>(
   }
 }
 
-/** GET of any path. @throws ApiError */
+/** Fetches JSON from an API path. @throws ApiError */
 export async function readJson(client: RestClient, path: string): Promise<unknown> {
   const answer = await client.raw(path);
   if (answer.ok) return await answer.json();
   throw errorFromBody(answer.status, await answer.json().catch(() => ""));
 }
 
-/** Waits until the informers show all that has been written so far. @throws when one does not soon: try again later */
+/** Waits until the informers have seen all writes so far. @throws if one lags too long; the caller should retry */
 export async function catchUp(
   client: RestClient,
   informers: readonly Pick<Informer<KubeObject>, "reaches">[],
 ): Promise<void> {
   if (informers.length === 0) return;
-  // All kinds count in one revision, and any list tells the newest.
+  // All kinds share one revision counter, so any list returns the latest.
   const { metadata } = await client.list(namespaces, { limit: 1 });
   const reached = await Promise.all(informers.map((informer) => informer.reaches(metadata.resourceVersion ?? "")));
   if (reached.includes(false)) throw new Error("Cannot decide yet: an informer lags behind");

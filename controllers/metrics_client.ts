@@ -1,4 +1,4 @@
-/** Asks metrics.k8s.io, custom.metrics.k8s.io and external.metrics.k8s.io. Their servers may answer anything. */
+/** The scope of a query to metrics.k8s.io or its custom and external variants, whose responses are untrusted. */
 import { aggregateText } from "../api/field_errors.ts";
 import type { V2CrossVersionObjectReference, V2MetricSpec } from "../api/gen/types.ts";
 import { dig, items, text } from "../api/json_value.ts";
@@ -16,13 +16,13 @@ import { readJson } from "./look_up.ts";
 
 export interface MetricScope {
   readonly namespace: string;
-  /** Selects the target's pods. */
+  /** The label selector of the target's pods. */
   readonly selector: string;
-  /** @throws where no such kind is served */
+  /** @throws if the kind is not served */
   resourceOf(reference: V2CrossVersionObjectReference): ResourceInfo;
 }
 
-/** Never rejects: what went wrong is the reading. */
+/** Reads one metric. Never rejects: an error is returned as the reading's `problem`. */
 export async function readMetric(client: RestClient, spec: V2MetricSpec, scope: MetricScope): Promise<Reading> {
   const resource = (spec.resource ?? spec.containerResource)?.name;
   const api = `${
@@ -40,7 +40,7 @@ export async function readMetric(client: RestClient, spec: V2MetricSpec, scope: 
       since: 0,
     }));
   } catch (error) {
-    // Without a metrics server; people search for these very words.
+    // Use upstream's exact message for a missing metrics server, because users search for it.
     const why = resource !== undefined && isNotFound(error)
       ? "the server could not find the requested resource (get pods.metrics.k8s.io)"
       : errorMessage(error);
@@ -84,27 +84,30 @@ async function ask(client: RestClient, { pods, object, external }: V2MetricSpec,
   if (external !== undefined) {
     return await get("external.metrics.k8s.io/v1beta1", [metric.name], { labelSelector: series });
   }
-  const segments = [...(object === undefined ? ["pods", "*"] : placeOf(object.describedObject, scope)), metric.name];
+  const segments = [
+    ...(object === undefined ? ["pods", "*"] : objectPathOf(object.describedObject, scope)),
+    metric.name,
+  ];
   const query = { labelSelector: object === undefined ? scope.selector : "", metricLabelSelector: series };
   try {
     return await get("custom.metrics.k8s.io/v1beta2", segments, query);
   } catch (error) {
     if (!isNotFound(error)) throw error;
-    // Many adapters serve only the older version, which is the same in all that is read here.
+    // Many adapters serve only v1beta1, which is identical in the fields that are read here.
     return await get("custom.metrics.k8s.io/v1beta1", segments, query).catch((older) =>
       Promise.reject(isNotFound(older) ? error : older)
     );
   }
 }
 
-/** A Namespace is always the autoscaler's own, whichever it names. */
-function placeOf(reference: V2CrossVersionObjectReference, scope: MetricScope): string[] {
+/** Returns the path segments for a described object. A Namespace always means the autoscaler's own. */
+function objectPathOf(reference: V2CrossVersionObjectReference, scope: MetricScope): string[] {
   const info = scope.resourceOf(reference);
   if (info === namespaces) return ["metrics"];
   return [info.group === "" ? info.resource : `${info.resource}.${info.group}`, reference.name];
 }
 
-/** Nothing for a pod of which some container is not measured. */
+/** Returns a pod's sample, or none if a container has no measurement. */
 function usageOf(pod: unknown, resource: string, container: string | undefined): Sample[] {
   const usages = items(dig(pod, "containers")).filter((each) =>
     container === undefined || dig(each, "name") === container
@@ -117,7 +120,7 @@ function usageOf(pod: unknown, resource: string, container: string | undefined):
   }];
 }
 
-/** Held within 64 bits, as upstream's are. @throws QuantityError */
+/** Parses a quantity into milli-units, clamped to int64 as upstream. @throws QuantityError */
 function milliOf(quantity: unknown): number {
   return Math.max(-(2 ** 63), Math.min(parseMilli(String(quantity)), 2 ** 63));
 }

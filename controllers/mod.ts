@@ -56,47 +56,47 @@ export interface ControllerManagerTimers {
   readonly renewDeadlineMs: number;
   readonly retryPeriodMs: number;
   readonly alignsRenewals?: boolean;
-  /** How often each node is looked at. */
+  /** How often node health is checked. */
   readonly nodeMonitorPeriodMs: number;
-  /** A node silent for longer is marked Unknown. */
+  /** A node without a heartbeat for longer than this is marked Unknown. */
   readonly nodeMonitorGraceMs: number;
-  /** Simulated nodes may be silent so many times as long; once when left out. */
+  /** Returns the multiplier for the grace period of hollow nodes. Defaults to 1. */
   readonly hollowSlowness?: () => number;
-  /** Whether the kubelet of a silent node has been running for all of the silence, and so is merely slow. */
+  /** Returns whether a node's kubelet has been running since its last heartbeat, and so is only slow. */
   readonly isKubeletRunning?: (node: string, silentMs: number) => boolean;
-  /** Pods without a toleration of a lost node stay on it this long. */
+  /** How long pods without a matching toleration stay on an unhealthy node. */
   readonly podEvictionMs: number;
-  /** Between two rounds of a HorizontalPodAutoscaler; upstream's 15 s when left out. */
+  /** The HorizontalPodAutoscaler sync period. Defaults to upstream's 15 s. */
   readonly autoscalerPeriodMs?: number;
 }
 
 export interface ControllerManagerConfig extends StorageConfig {
-  /** Unique among the candidates. */
+  /** The leader election identity, unique among the candidates. */
   readonly identity: string;
   readonly timers: ControllerManagerTimers;
   /** The controllers to run, in the form of upstream's `--controllers`. Default: all. */
   readonly controllers?: readonly string[] | undefined;
-  /** False leaves nodes and their pods alone whatever their heartbeats (upstream: `--controllers=*,-node-lifecycle-controller`). */
+  /** False disables node health checks and evictions (upstream's `--controllers=*,-node-lifecycle-controller`). */
   readonly nodeLifecycle?: boolean;
-  /** Given to every namespace as `kube-root-ca.crt`. */
+  /** The CA bundle to publish in every namespace as `kube-root-ca.crt`. */
   readonly clusterCaPem: string;
-  /** Signs certificate requests with the cluster's authority; absent: nobody does. */
+  /** Enables signing CSRs with the cluster CA. */
   readonly signing?: Signing;
-  /** Where Services of type LoadBalancer get their addresses; absent: they stay pending. */
+  /** The address range for LoadBalancer Services. If it is unset, they stay pending. */
   readonly loadBalancerCidr?: string;
-  /** Where Nodes without a range of pod addresses get one; absent: they get none. */
+  /** Enables pod CIDR allocation for Nodes that have none. */
   readonly nodeRanges?: NodeRanges;
   /** The feature gates of the apiservers. */
   readonly featureGates?: readonly FeatureGate[] | undefined;
-  /** Told "leader" and "standby". */
+  /** Called with "leader" or "standby" when the role changes. */
   readonly onRole?: (role: string) => void;
 }
 
 export interface ControllerManagerDeps {
   readonly client: RestClient;
-  /** For the Lease alone, so that a renewal never waits behind other work; `client` when left out. */
+  /** A dedicated client for the Lease, so that renewals never queue behind other requests. Defaults to `client`. */
   readonly electionClient?: RestClient;
-  /** For Events, which are in no hurry; `client` when left out. */
+  /** A client for low-priority Event writes. Defaults to `client`. */
   readonly eventClient?: RestClient;
   readonly platform: Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics">;
 }
@@ -105,9 +105,9 @@ export interface ControllerManagerDeps {
 export const controllerManagerLease = { namespace: "kube-system", name: "kube-controller-manager" } as const;
 
 /**
- * All controllers. A standby watches its Lease and nothing else: copies of everything in each of them would cost every
- * apiserver a delivery, and them the memory, of every change. A new leader lists first, which also shows it all that
- * its predecessor wrote. `ready` resolves when somebody leads, and, where it is this one, when its informers have synced.
+ * Starts all controllers. A standby watches only its Lease, which saves its memory and the apiservers' watch traffic. A
+ * new leader lists everything first, and so sees all of its predecessor's writes. `ready` resolves once there is a
+ * leader and, if that is this process, its informers have synced.
  */
 export function startControllerManager(config: ControllerManagerConfig, deps: ControllerManagerDeps): Component {
   const { client, platform } = deps;
@@ -119,7 +119,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   function recorderOf(component: string): EventRecorder {
     return recorders.getOrInsertComputed(component, () => createEventRecorder({ component }, recorderDeps));
   }
-  // A standby watches the clock too, because it will judge timestamps from before it leads.
+  // A standby also tracks clock steps, because as leader it will evaluate timestamps from before its election.
   const steps = new ClockSteps(clock);
   const stepWatch = steps.watch(timers);
   const runnerDeps = { steps, client, informers, clock, timers, log, metrics, recorderOf };
@@ -157,7 +157,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
 
   async function lead(leadership: AbortSignal): Promise<void> {
     const ended = new Promise<void>((resolve) => leadership.addEventListener("abort", () => resolve(), { once: true }));
-    // A leader whose informers never fill must not decide on half a view.
+    // Do not run controllers on partly synced informers.
     await Promise.race([informers.synced, ended]);
     if (leadership.aborted) return;
     await Promise.all(runners.map((runner) => runner.lead(leadership)));
@@ -175,10 +175,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   return { ready: led.promise, stop: () => stopped ??= stop() };
 }
 
-/**
- * Returns the controllers by the component that their Events name. False and undefined stand for one that this cluster
- * does not have.
- */
+/** Returns the controllers, grouped by their Event source. A disabled controller is false or undefined. */
 function controllersBySource(
   config: ControllerManagerConfig,
   parts: ControllerManagerDeps & { informers: Informers; storage: ReturnType<typeof storageControllers> },

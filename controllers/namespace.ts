@@ -18,14 +18,17 @@ import * as limits from "./limits.ts";
 import { controllerFor } from "./object_controller.ts";
 import type { Controller } from "./runner.ts";
 
-/** The objects, finalizers and failures that a round of deletion has left. */
+/** The objects, finalizers and errors that remain after a deletion pass. */
 interface Leftovers {
   readonly remaining: Map<string, number>;
   readonly finalizers: Map<string, number>;
   readonly failures: string[];
 }
 
-/** Empties Terminating namespaces, then lets them go. Looks live: an informer that lags would finalize too early. */
+/**
+ * Deletes the content of Terminating namespaces and then finalizes them. It lists live, because a stale cache could
+ * finalize too early.
+ */
 export function namespaceController(informers: Informers, client: RestClient): Controller {
   const { namespaces } = informers;
 
@@ -55,20 +58,20 @@ export function namespaceController(informers: Informers, client: RestClient): C
   async function empty(info: ResourceInfo, namespace: string, left: Leftovers): Promise<void> {
     try {
       if ((await client.list(info, { namespace, limit: 1 })).items.length === 0) return;
-      // Asking again for what is on its way out would cost a write's work for each, round after round.
+      // Skip the delete if all objects are already terminating, or every pass would cost a write for each of them.
       const known = informers.all.find((each) => each.info === info)?.informer.byIndex(index.namespace, namespace) ??
         [];
-      const isAsked = known.length > 0 && known.every(isDeleted);
-      if (!isAsked) await deleteAll(info, namespace);
+      const areAllTerminating = known.length > 0 && known.every(isDeleted);
+      if (!areAllTerminating) await deleteAll(info, namespace);
       await count(info, namespace, left);
     } catch (error) {
-      // The resource's CRD has gone meanwhile, and took its objects along.
+      // The resource's CRD was deleted in the meantime, together with its objects.
       if (isNotFound(error)) return;
       left.failures.push(errorMessage(error));
     }
   }
 
-  /** One by one where a server knows no other way: extensions need not have DELETE of a collection. */
+  /** Deletes a collection, or its objects one by one if an extension server does not support deletecollection. */
   async function deleteAll(info: ResourceInfo, namespace: string): Promise<void> {
     try {
       return await client.deleteCollection(info, { namespace, propagationPolicy: "Background" });
@@ -92,7 +95,7 @@ export function namespaceController(informers: Informers, client: RestClient): C
         informer.subscribe({
           deleted(object) {
             const namespace = namespaces.get(object.metadata?.namespace ?? "");
-            // Each round lists all that is left: not one for every pod that ends.
+            // Batch these events, because each pass lists everything that remains.
             if (namespace !== undefined && isDeleted(namespace)) enqueue(keyOf(namespace), limits.ownWritePollMs);
           },
         });
@@ -101,7 +104,7 @@ export function namespaceController(informers: Informers, client: RestClient): C
     async reconcile(namespace, context, key) {
       if (!isDeleted(namespace) || !(namespace.spec?.finalizers ?? []).includes(namespaceFinalizer)) return;
       const left: Leftovers = { remaining: new Map(), finalizers: new Map(), failures: [] };
-      // Pods first (KEP-5080): what they use must not vanish under them.
+      // Delete pods first (KEP-5080), so that the objects that they use outlive them.
       await empty(pods, key, left);
       let silent: readonly string[] = [];
       if (left.remaining.size === 0 && left.failures.length === 0) {
@@ -118,7 +121,7 @@ export function namespaceController(informers: Informers, client: RestClient): C
         await finalize(client, namespace);
         return;
       }
-      // A round lists every kind: one that is held for hours must not be looked at twice a second.
+      // Back off with age, because each pass lists every kind and a namespace may be stuck for hours.
       const ageMs = context.now - (parseTime(namespace.metadata?.deletionTimestamp ?? "") ?? context.now);
       const requeueAfterMs = Math.min(Math.max(ageMs / 2, limits.namespaceRetryMs), limits.namespaceRetryMaxMs);
       await context.execute({ ...decision, requeueAfterMs });

@@ -22,27 +22,27 @@ import { onLatest } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
 
 export const leaseNamespace = "kube-node-lease";
-/** The key of no node. One timer serves all that are well: one for each would keep an idle process awake. */
-const rollCall = "";
+/** A special key whose one timer checks all healthy nodes. A timer per node would keep an idle process busy. */
+const checkAllKey = "";
 
 /** This process's observations of one node, in its own monotonic time. */
-interface Memory {
-  /** The Lease's renewTime and the status's last heartbeat: changes whenever the kubelet said something. */
+interface NodeRecord {
+  /** The Lease's renewTime and the latest status heartbeat. It changes on every kubelet heartbeat. */
   sign: string;
-  /** When the sign last changed. */
+  /** When `sign` last changed. */
   signAt: number;
-  /** From when its silence counts: `signAt`, or later where the silence was not the node's fault. */
+  /** The start of the grace period: `signAt`, or later if the node was not to blame for missed heartbeats. */
   seenAt: number;
   /** The Lease's renewTime when it was last read from the API. */
   liveRenewTime?: string | undefined;
-  /** How many times the usual grace it has. */
+  /** The multiplier for this node's grace period. */
   slowness: number;
-  /** Lost or tainted: it is looked at in every period. */
+  /** The node is unhealthy or tainted, and so is checked in every period. */
   isTroubled: boolean;
   taintedAt: Map<string, number>;
 }
 
-/** @param timers `periodMs`: how often a node that is lost or tainted is looked at besides */
+/** @param timers `periodMs` is how often an unhealthy or tainted node is rechecked */
 export function nodeLifecycleController(
   informers: Informers,
   client: RestClient,
@@ -54,28 +54,28 @@ export function nodeLifecycleController(
   { clock, metrics }: Pick<Platform, "clock" | "metrics">,
 ): Controller {
   const { leases, nodes, pods } = informers;
-  const memories = new Map<string, Memory>();
+  const nodeRecords = new Map<string, NodeRecord>();
   const shown = nodeMetrics(metrics, { list: () => nodes.list(), isReady });
-  /** When each zone last gave up a node's pods. */
-  const condemnedAt = new Map<string, number>();
-  /** When any node said anything. */
-  let heardAt = clock.monotonic();
+  /** When each zone last tainted a node for eviction. */
+  const lastEvictionAt = new Map<string, number>();
+  /** The time of the last heartbeat from any node. */
+  let lastHeartbeatAt = clock.monotonic();
   let survey: { readonly at: number; readonly zones: ReadonlyMap<string, ZoneHealth> } | undefined;
   let wake: Enqueue = () => {};
-  /** Events that the node's next turn records. */
-  const news = new Map<string, Action[]>();
+  /** The events to record in each node's next sync. */
+  const pendingEvents = new Map<string, Action[]>();
 
-  function tell(node: Readonly<Node>, events: readonly Action[]): void {
-    if (events.length > 0) news.set(keyOf(node), [...news.get(keyOf(node)) ?? [], ...events]);
+  function queueEvents(node: Readonly<Node>, events: readonly Action[]): void {
+    if (events.length > 0) pendingEvents.set(keyOf(node), [...pendingEvents.get(keyOf(node)) ?? [], ...events]);
     wake(keyOf(node));
   }
 
-  function notice(name: string): void {
+  function observeNode(name: string): void {
     const node = nodes.get(name);
     if (node === undefined) return;
     const now = clock.monotonic();
-    const sign = signOf(node, leases.get(`${leaseNamespace}/${name}`));
-    const memory = memories.getOrInsertComputed(
+    const sign = heartbeatOf(node, leases.get(`${leaseNamespace}/${name}`));
+    const memory = nodeRecords.getOrInsertComputed(
       name,
       () => ({
         sign: "",
@@ -87,9 +87,9 @@ export function nodeLifecycleController(
       }),
     );
     if (memory.sign !== sign) {
-      // After a time in which nobody was heard the fault was probably ours: the others get time to be heard as well.
-      if (now - heardAt > timers.graceMs / 2) restartGrace();
-      heardAt = now;
+      // A gap in all heartbeats was probably a control plane fault, so restart every node's grace period.
+      if (now - lastHeartbeatAt > timers.graceMs / 2) restartGrace();
+      lastHeartbeatAt = now;
       memory.slowness = node.metadata?.labels?.[hollowNodeLabel] === "true" ? timers.hollowSlowness?.() ?? 1 : 1;
       memory.sign = sign;
       memory.signAt = memory.seenAt = now;
@@ -101,11 +101,11 @@ export function nodeLifecycleController(
 
   function restartGrace(): void {
     const now = clock.monotonic();
-    for (const each of memories.values()) each.seenAt = now;
+    for (const each of nodeRecords.values()) each.seenAt = now;
   }
 
-  /** The silence may be that of this process's watch, so the API is asked before a node is judged (kubernetes#138698). */
-  async function confirmSilence(name: string, memory: Memory, now: number): Promise<void> {
+  /** Reads the Lease live before marking a node unhealthy, because the watch may be stalled (kubernetes#138698). */
+  async function confirmSilence(name: string, memory: NodeRecord, now: number): Promise<void> {
     const node = nodes.get(name);
     if (node === undefined || !isReady(node) || !isLost(node, now)) return;
     const renewTime = (await lookUp<Lease>(client, leasesInfo, name, leaseNamespace))?.spec?.renewTime;
@@ -114,16 +114,16 @@ export function nodeLifecycleController(
     memory.liveRenewTime = renewTime;
   }
 
-  /** A busy machine is not a dead one: a kubelet that is known to run gets more time, up to upstream's grace period. */
-  function excuse(name: string, memory: Memory, now: number): void {
+  /** Gives a slow but running kubelet more time, up to upstream's grace period. */
+  function extendGraceIfRunning(name: string, memory: NodeRecord, now: number): void {
     const silentMs = now - memory.signAt;
     if (now - memory.seenAt < timers.graceMs * memory.slowness || silentMs >= limits.runningKubeletGraceMs) return;
-    // A node that was given up stays lost until it is heard again.
+    // A node that is already not ready gets no extension and must send a heartbeat.
     const node = nodes.get(name);
     if (node !== undefined && isReady(node) && timers.isKubeletRunning?.(name, silentMs)) memory.seenAt = now;
   }
 
-  /** Counted once for all the nodes that are lost together: each for itself would be quadratic. */
+  /** Returns zone health, cached briefly because recounting for each failed node would be quadratic. */
   function zones(now: number): ReadonlyMap<string, ZoneHealth> {
     if (survey === undefined || now - survey.at >= timers.periodMs / 2) {
       survey = { at: now, zones: surveyZones(nodes.list(), (node) => isLost(node, now)) };
@@ -131,18 +131,18 @@ export function nodeLifecycleController(
     return survey.zones;
   }
 
-  /** Every node is silent or not ready: more likely this process is cut off than all of them at once. */
-  function isNobodyWell(now: number): boolean {
+  /** Returns whether no node is healthy, which more likely means that this process is partitioned. */
+  function areAllNodesUnhealthy(now: number): boolean {
     return zones(now).values().every(({ ready }) => ready === 0);
   }
 
-  /** Wakes the nodes that have fallen silent. @returns ms until the next one may have */
-  function callRoll(): number {
+  /** Requeues the nodes whose grace period has expired. @returns the ms until the next one can expire */
+  function checkAllNodes(): number {
     const now = clock.monotonic();
     let nextMs = timers.graceMs;
     survey = undefined;
-    for (const [name, memory] of memories) {
-      excuse(name, memory, now);
+    for (const [name, memory] of nodeRecords) {
+      extendGraceIfRunning(name, memory, now);
       const leftMs = memory.seenAt + timers.graceMs * memory.slowness - now;
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
       else if (!memory.isTroubled) wake(name);
@@ -151,14 +151,14 @@ export function nodeLifecycleController(
   }
 
   function isLost(node: Readonly<Node>, now: number): boolean {
-    const memory = memories.get(node.metadata?.name ?? "");
+    const memory = nodeRecords.get(node.metadata?.name ?? "");
     return !isReady(node) || (memory !== undefined && now - memory.seenAt >= timers.graceMs * memory.slowness);
   }
 
-  /** Whether the node's zone may not give up another one yet. */
-  function isHeld(node: Readonly<Node>, now: number): boolean {
+  /** Returns whether the zone's rate limit currently forbids evicting another node. */
+  function isEvictionRateLimited(node: Readonly<Node>, now: number): boolean {
     const zone = zoneOf(node);
-    const last = condemnedAt.get(zone);
+    const last = lastEvictionAt.get(zone);
     const interval = evictionIntervalMs(
       zones(now).get(zone) ?? { ready: 0, lost: 0 },
       timers.graceMs * limits.evictionIntervalShare,
@@ -170,50 +170,50 @@ export function nodeLifecycleController(
     name: "nodelifecycle",
     queueName: "node_lifecycle_controller",
     keys() {
-      // A leader that returns was probably without the API, and so were the kubelets.
+      // A returning leader has probably been through an API outage, which also blocked the kubelets' heartbeats.
       restartGrace();
-      return [rollCall, ...nodes.list().map(keyOf)];
+      return [checkAllKey, ...nodes.list().map(keyOf)];
     },
     subscribe(enqueue) {
       wake = enqueue;
       nodes.subscribe({
         added(node) {
-          notice(keyOf(node));
-          tell(node, [membershipEvent(node, "RegisteredNode")]);
+          observeNode(keyOf(node));
+          queueEvents(node, [membershipEvent(node, "RegisteredNode")]);
         },
         updated(old, node) {
-          notice(keyOf(node));
+          observeNode(keyOf(node));
           const lifted = evictingTaints(node).length === 0 ? evictingTaints(old) : [];
-          tell(
+          queueEvents(
             node,
             lifted.length === 0 ? [] : cancelledEvictions(pods.byIndex(index.node, keyOf(node)), lifted, timers),
           );
         },
         deleted(node) {
-          memories.delete(keyOf(node));
-          tell(node, [membershipEvent(node, "RemovingNode")]);
+          nodeRecords.delete(keyOf(node));
+          queueEvents(node, [membershipEvent(node, "RemovingNode")]);
         },
       });
       const noticeLease = (lease: Readonly<Lease>) => {
-        if (lease.metadata?.namespace === leaseNamespace) notice(lease.metadata.name ?? "");
+        if (lease.metadata?.namespace === leaseNamespace) observeNode(lease.metadata.name ?? "");
       };
       onLatest(leases, noticeLease);
     },
     async sync(key, context) {
-      if (key === rollCall) return await context.execute(decide([], callRoll()));
-      const events = news.get(key);
-      if (events !== undefined && news.delete(key)) await context.execute(decide(events));
-      notice(key);
-      const memory = memories.get(key);
+      if (key === checkAllKey) return await context.execute(decide([], checkAllNodes()));
+      const events = pendingEvents.get(key);
+      if (events !== undefined && pendingEvents.delete(key)) await context.execute(decide(events));
+      observeNode(key);
+      const memory = nodeRecords.get(key);
       if (memory === undefined) return;
       const now = clock.monotonic();
-      excuse(key, memory, now);
+      extendGraceIfRunning(key, memory, now);
       await confirmSilence(key, memory, now);
       const node = nodes.get(key);
       if (node === undefined) return;
-      // With every node silent, this process may be the one that is cut off: wait twice as long before saying so.
+      // If all nodes are unhealthy, this process may be the one that is partitioned, so double the grace period.
       const lost = isLost(node, now);
-      const evictionHeld = lost && isNobodyWell(now);
+      const evictionHeld = lost && areAllNodesUnhealthy(now);
       const troubled = lost || memory.taintedAt.size > 0;
       memory.isTroubled = troubled;
       const silentForMs = Math.max(0, now - memory.seenAt) / memory.slowness;
@@ -224,13 +224,13 @@ export function nodeLifecycleController(
           silentForMs: evictionHeld ? silentForMs / 2 : silentForMs,
           taintedForMs: new Map([...memory.taintedAt].map(([taint, at]) => [taint, now - at])),
           evictionHeld,
-          condemnationHeld: !isReady(node) && isHeld(node, now),
+          condemnationHeld: !isReady(node) && isEvictionRateLimited(node, now),
         },
         timers,
         context.now,
       );
       const isCondemned = decision.actions.some((action) => addsNoExecuteTaint(node, action));
-      if (isCondemned) condemnedAt.set(zoneOf(node), now);
+      if (isCondemned) lastEvictionAt.set(zoneOf(node), now);
       await context.execute(
         decide(decision.actions, troubled ? sooner(decision.requeueAfterMs, timers.periodMs) : undefined),
       );
@@ -244,8 +244,8 @@ function evictingTaints({ spec }: Readonly<Node>): Taint[] {
   return (spec?.taints ?? []).filter(({ effect }) => effect === "NoExecute");
 }
 
-function signOf(node: Readonly<Node>, lease: Readonly<Lease> | undefined): string {
-  // Not the whole status: this controller's own changes are no sign of life.
+function heartbeatOf(node: Readonly<Node>, lease: Readonly<Lease> | undefined): string {
+  // Use only the heartbeat times, so that this controller's own status writes do not count as heartbeats.
   const heartbeats = (node.status?.conditions ?? []).map((each) => each.lastHeartbeatTime ?? "").sort();
   return `${lease?.spec?.renewTime ?? ""} ${heartbeats.at(-1) ?? ""} ${node.metadata?.uid ?? ""}`;
 }

@@ -3,7 +3,7 @@ import type { Informers } from "./informers.ts";
 import { controllerFor } from "./object_controller.ts";
 import type { Controller } from "./runner.ts";
 
-/** As upstream, a node gets another TTL with its next change: all nodes are not rewritten at once. */
+/** Maintains node TTL annotations. As upstream, a new TTL is applied on each node's next change, not to all at once. */
 export function nodeMetadataController({ nodes }: Informers): Controller {
   let count = 0;
   let ttlSeconds = 0;

@@ -4,13 +4,13 @@ import { zoneOf } from "./core/node_zones.ts";
 import { exponentialBuckets } from "../platform/metrics.ts";
 
 export interface NodeMetrics {
-  /** A node was looked at. */
+  /** Records the duration of one node's sync. */
   updated(seconds: number): void;
-  /** A node was given the taint for which its pods leave. */
+  /** Records that a node was tainted for eviction. */
   condemned(node: Readonly<Node>): void;
 }
 
-/** The node_collector_* of upstream's node lifecycle controller. @param nodes those that are counted, by zone */
+/** Registers upstream's node_collector_* metrics. @param nodes the nodes to count by zone */
 export function nodeMetrics(
   metrics: Metrics,
   nodes: { list(): readonly Readonly<Node>[]; isReady(node: Readonly<Node>): boolean },
@@ -33,7 +33,7 @@ export function nodeMetrics(
       counts.all++;
       if (nodes.isReady(node)) counts.ready++;
     }
-    // Zones go with their last node.
+    // Clear the gauges, so that zones without nodes disappear.
     for (const gauge of [size, unhealthy, health]) gauge.clear();
     for (const [zone, { all, ready }] of zones) {
       size.set(all, { zone });

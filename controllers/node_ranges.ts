@@ -12,13 +12,13 @@ import type { Controller } from "./runner.ts";
 const onlyKey = "all";
 
 export interface NodeRanges {
-  /** IPv4, a /24 or wider. */
+  /** The IPv4 pool, a /24 or larger. */
   readonly cidr: string;
-  /** Nodes with it get their range from somebody else. */
+  /** Nodes with this annotation get their pod CIDR from another allocator. */
   readonly exceptAnnotation?: string;
 }
 
-/** Gives a range of pod addresses to Nodes that come without one. */
+/** Assigns a pod CIDR to each Node that has none. */
 export function nodeRangeController({ nodes }: Informers, { cidr, exceptAnnotation = "" }: NodeRanges): Controller {
   const pool = must(parseCidr(cidr), `not a range of addresses: ${cidr}`);
   const waits = (node: Readonly<Node>) =>

@@ -10,7 +10,7 @@ export interface ObjectController<T> extends Pick<Controller, "name" | "queueNam
   forget?(key: string): void;
   /** Subscribes to the other resources that affect the objects. */
   subscribe?(enqueue: Enqueue): void;
-  /** It is not called for a key whose object no longer exists. */
+  /** Reconciles one object. It is not called for deleted objects. */
   reconcile(object: Readonly<T>, context: ReconcileContext, key: string): Promise<void>;
 }
 

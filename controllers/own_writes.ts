@@ -10,27 +10,27 @@ type Wait =
   );
 
 /**
- * "A key is not reconciled again until the informers show its last writes": stands in for upstream's expectations
- * counters. After a deletion the informer must have lost the uid or show its deletionTimestamp. Each wait ends after
- * `limits.ownWriteTimeoutMs` at the latest; the write is then in doubt, like one that got no answer.
+ * Delays a key's next sync until the informers have seen its writes, replacing upstream's expectations. A deletion is
+ * seen once the UID is gone or has a deletionTimestamp. After `limits.ownWriteTimeoutMs`, the write's outcome is
+ * treated as unknown.
  */
 export class OwnWrites {
   readonly #waits = new Map<string, Wait[]>();
 
-  readonly #doubts = new Map<string, Set<Informer<KubeObject>>>();
+  readonly #unknownOutcomes = new Map<string, Set<Informer<KubeObject>>>();
   #sweepAt = 0;
 
   /** Records a write whose outcome is unknown: it may have happened, at an unknown resourceVersion. */
   markUnknown(key: string, informer: Informer<KubeObject>): void {
-    this.#doubts.set(key, new Set(this.#doubts.get(key)).add(informer));
+    this.#unknownOutcomes.set(key, new Set(this.#unknownOutcomes.get(key)).add(informer));
   }
 
   /** Brings the informers of writes with an unknown outcome up to date. If `catchUp` rejects, they stay unknown. */
   async resync(key: string, catchUp: (informers: Informer<KubeObject>[]) => Promise<void>): Promise<void> {
-    const informers = this.#doubts.get(key);
+    const informers = this.#unknownOutcomes.get(key);
     if (informers === undefined) return;
     await catchUp([...informers]);
-    this.#doubts.delete(key);
+    this.#unknownOutcomes.delete(key);
   }
 
   wrote(key: string, informer: Informer<KubeObject>, version: string | undefined, now: number): void {
@@ -42,7 +42,7 @@ export class OwnWrites {
     this.#add(key, { kind: "gone", informer, ...object, deadline: now + limits.ownWriteTimeoutMs });
   }
 
-  /** Whether the informers show all that was written for `key`. @param now monotonic ms */
+  /** Returns whether the informers have seen all writes for `key`. @param now monotonic ms */
   isSeen(key: string, now: number): boolean {
     const unseen = (this.#waits.get(key) ?? []).filter((wait) => !isSeen(wait));
     const left = unseen.filter((wait) => wait.deadline > now);
@@ -53,14 +53,14 @@ export class OwnWrites {
   }
 
   #add(key: string, wait: Wait): void {
-    // The key of what was deleted is never asked about again.
+    // Sweep periodically, because the keys of deleted objects are never queried again.
     const now = wait.deadline - limits.ownWriteTimeoutMs;
     if (now >= this.#sweepAt) {
       this.#sweepAt = wait.deadline;
       for (const [other, waits] of this.#waits) if (waits.every(isSeen)) this.#waits.delete(other);
     }
     const waits = this.#waits.get(key) ?? [];
-    // Among many writes seen through one informer, waiting for the last is enough.
+    // For each informer, it is enough to wait for the latest write.
     const others = wait.kind === "version"
       ? waits.filter((each) =>
         each.kind !== "version" || each.informer !== wait.informer || !atLeast(wait.version, each.version)

@@ -7,16 +7,13 @@ import { index } from "./informers.ts";
 import * as limits from "./limits.ts";
 import type { Enqueue } from "./runner.ts";
 
-/**
- * Returns the children that a core decides about: those that `owner` controls, and those in its namespace without a
- * controller.
- */
+/** Returns the children that `owner` controls, and those in its namespace that have no controller. */
 export function claimable<T extends KubeObject>(children: Informer<T>, owner: Readonly<KubeObject>): Readonly<T>[] {
   const { uid = "", namespace = "" } = owner.metadata ?? {};
   return [...children.byIndex(index.controller, uid), ...children.byIndex(index.orphan, namespace)];
 }
 
-/** Calls `changed` with each child that comes, changes or goes; with what it was, too, when it changes hands. */
+/** Calls `changed` for each added, updated or deleted child, and also for its old state if its controller changed. */
 export function followOwned<T extends KubeObject>(children: Informer<T>, changed: (child: Readonly<T>) => void): void {
   children.subscribe({
     added: changed,
@@ -31,8 +28,9 @@ export function followOwned<T extends KubeObject>(children: Informer<T>, changed
 }
 
 /**
- * Wakes the owner of a child; an orphan may be anybody's: few exist, so all of its namespace look at it.
- * @param kind of the owners
+ * Returns a function that enqueues a child's owner. Orphans are rare, so for one it enqueues all owners in the
+ * namespace.
+ * @param kind the owners' kind
  */
 export function ownerEnqueuer<O extends KubeObject>(
   kind: string,
@@ -46,18 +44,18 @@ export function ownerEnqueuer<O extends KubeObject>(
       if (owner.kind === kind) enqueue(`${namespace}/${owner.name}`, limits.gatherMs);
       return;
     }
-    // Nobody's selector matches what has no labels.
+    // No selector can match an object without labels.
     if ((metadata?.labels ?? null) === null) return;
     for (const each of owners.byIndex(index.namespace, namespace)) enqueue(keyOf(each as KubeObject), limits.gatherMs);
   };
 }
 
-/** The pods of a namespace that `selector` picks. */
+/** Returns the namespace's pods that match `selector`. */
 export function selected(pods: Informer<Pod>, namespace: string, selector: Selector): Readonly<Pod>[] {
   return pods.byIndex(index.namespace, namespace).filter(({ metadata }) => matchesSelector(selector, metadata?.labels));
 }
 
-/** Calls `changed` with every object that comes or goes, and with both states of one that changes. */
+/** Calls `changed` for each added or deleted object, and for both the old and the new state of an updated one. */
 export function onAnyChange<T extends KubeObject>(informer: Informer<T>, changed: (object: Readonly<T>) => void): void {
   informer.subscribe({ added: changed, updated: (old, next) => [old, next].forEach(changed), deleted: changed });
 }

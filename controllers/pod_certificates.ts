@@ -23,11 +23,11 @@ interface Deps {
   readonly client: RestClient;
   readonly random: Random;
   readonly clusterCaPem: string;
-  /** Absent: nothing is signed. */
+  /** The certificate functions. If this is undefined, nothing is signed. */
   readonly certificates: Certificates | undefined;
 }
 
-/** Not the cluster's own authority, whose client certificates open the API and the store. */
+/** Pods get a separate CA, because the cluster CA's client certificates grant access to the API and the store. */
 const authoritySecret = { namespace: "kube-system", name: "pod-identity-ca" };
 
 /** Returns the controllers whose feature gates are on. */
@@ -39,7 +39,7 @@ export function podCertificateControllers(deps: Deps): Controller[] {
   ];
 }
 
-/** Made when it is missing. Of two that make it at once, one fails and reads it at its next try. */
+/** Returns the pod CA, creating it if needed. If two callers race, one fails and reads it on retry. */
 async function authorityOf(client: RestClient, certificates: Certificates, now: number): Promise<KeyPair> {
   const found = await lookUp<Secret>(client, secrets, authoritySecret.name, authoritySecret.namespace);
   if (found !== undefined) {
@@ -57,7 +57,7 @@ async function authorityOf(client: RestClient, certificates: Certificates, now: 
   return made;
 }
 
-/** A key is a signer's name. */
+/** Publishes a ClusterTrustBundle for each signer. Queue keys are signer names. */
 function bundlePublisher(
   bundles: Informer<V1beta1ClusterTrustBundle>,
   { informers, client, clusterCaPem, certificates }: Deps,
@@ -82,7 +82,7 @@ function bundlePublisher(
   };
 }
 
-/** Answers the requests to our signer, and removes old requests to any. */
+/** Issues or denies the requests for our signer, and deletes old requests for any signer. */
 function podSigner(
   requests: Informer<V1beta1PodCertificateRequest>,
   { client, random, certificates }: Deps,
@@ -93,7 +93,7 @@ function podSigner(
     now: number,
   ): Promise<object> {
     const { namespace = "" } = request.metadata ?? {};
-    // Asked of the API, because the answer is final, and a pod often comes in one file with its Service.
+    // Bypass the cache, because the decision is final and a pod is often created together with its Service.
     const pod = await lookUp<Pod>(client, pods, request.spec.podName, namespace);
     const verdict = judgeIdentity(request, pod, (await client.list<Service>(services, { namespace })).items, now);
     const stamp = { status: "True", lastTransitionTime: formatTime(now) };

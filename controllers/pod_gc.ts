@@ -12,7 +12,7 @@ import type { Controller } from "./runner.ts";
 
 const onlyKey = "all";
 
-/** @param timers `quarantineMs`: how long a node must be missed before its pods are taken for lost */
+/** @param timers `quarantineMs` is how long a node must be missing before its pods are deleted */
 export function podGarbageCollector(
   informers: Informers,
   client: RestClient,
@@ -20,11 +20,11 @@ export function podGarbageCollector(
   clock: Clock,
 ): Controller {
   const { nodes, pods } = informers;
-  /** When each node was first missed, monotonic. */
+  /** The monotonic time at which each node was first found missing. */
   const missedAt = new Map<string, number>();
 
-  /** All others stay, and are not gone over while nothing happens. */
-  function concerns(pod: Readonly<Pod>): boolean {
+  /** Returns whether a pod may need collecting. Other pods are skipped. */
+  function isCandidate(pod: Readonly<Pod>): boolean {
     const node = pod.spec?.nodeName ?? "";
     return !isPodActive(pod) || (node !== "" && nodes.get(node) === undefined);
   }
@@ -51,12 +51,12 @@ export function podGarbageCollector(
     subscribe(enqueue) {
       const wake = () => enqueue(onlyKey, timers.periodMs);
       nodes.subscribe({ deleted: wake, updated: (_, node) => isOutOfService(node) && wake() });
-      onAnyChange(pods, (pod) => concerns(pod) && wake());
+      onAnyChange(pods, (pod) => isCandidate(pod) && wake());
     },
     async sync(_key, context) {
       const decision = collectPods({
         nodes: nodes.list(),
-        pods: pods.list().filter(concerns),
+        pods: pods.list().filter(isCandidate),
         absentNodes: await absentNodes(),
         threshold: limits.terminatedPodThreshold,
       }, context.now);

@@ -27,8 +27,9 @@ import { selected } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 /**
- * Writes the recommendations of VerticalPodAutoscalers while the add-on is enabled: their definition alone may have come with
- * a recommender of its own. @param periodMs between two rounds of one that has no history yet
+ * Writes VerticalPodAutoscaler recommendations, but only while the add-on is enabled, because a CRD installed
+ * separately may have its own recommender.
+ * @param periodMs the interval between rounds for an autoscaler without history
  */
 export function recommenderController(informers: Informers, client: RestClient, periodMs: number): Controller {
   /** The history of each autoscaler, by its UID. */
@@ -39,7 +40,7 @@ export function recommenderController(informers: Informers, client: RestClient, 
     return informers.all.find(({ info }) => info.group === group && info.resource === resource);
   }
 
-  /** @throws where the target cannot be read */
+  /** @throws if the target cannot be read */
   async function selectorOf({ metadata, spec }: Readonly<VerticalAutoscaler>): Promise<Selector | undefined> {
     const target = spec?.targetRef ?? { kind: "", name: "" };
     const { info, informer } = informers.all.find(({ info }) => info.namespaced && isOf(info, target)) ?? {};
@@ -47,7 +48,7 @@ export function recommenderController(informers: Informers, client: RestClient, 
     if (info === undefined || object === undefined) {
       throw new Error(`${target.kind} ${metadata?.namespace}/${target.name} does not exist`);
     }
-    // These three have no /scale. The API has validated their fields.
+    // These three kinds have no /scale. The casts are safe because the API has validated the fields.
     if (info === daemonSets || info === jobs) {
       return selectorFromObject(dig(object, "spec", "selector") as LabelSelector);
     }
@@ -74,7 +75,7 @@ export function recommenderController(informers: Informers, client: RestClient, 
   return {
     name: "vpa-recommender",
     keys() {
-      // The checkpoints know what was measured while another led.
+      // Reload from the checkpoints, which include what another leader measured.
       histories.clear();
       return keys();
     },
@@ -104,7 +105,7 @@ export function recommenderController(informers: Informers, client: RestClient, 
       const measured = await measure(autoscaler);
       learn(history, measured, context.now);
       const object = { ...autoscaler, status: statusOf(autoscaler, history, measured, context.now) };
-      // The history first: a recommendation that was shown outlives this process.
+      // Save the history first, so that a published recommendation survives a restart.
       const actions: Action[] = saveHistory(autoscaler, history, checkpoints.info, saved);
       if (!equalJson(object.status, autoscaler.status)) {
         actions.push({ kind: "updateStatus", info: watched.info, object });

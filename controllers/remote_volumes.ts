@@ -1,4 +1,4 @@
-/** Local volumes of another machine: the HTTP handler that its kubelet serves, and the controller manager's client. */
+/** Accesses another machine's local volumes: the kubelet's HTTP handler and the controller manager's client. */
 import { errorMessage } from "../base/errors.ts";
 import { record, text } from "../base/json.ts";
 import { abortAfter, raceTimeout } from "../platform/async/mod.ts";
@@ -7,7 +7,7 @@ import type { HttpClient, Timers } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { LocalVolumes } from "./local_volumes.ts";
 
-/** Followed by `?operation=...&name=...&from=...`. Every operation is idempotent. */
+/** The path takes the query `?operation=...&name=...&from=...`. Every operation is idempotent. */
 const volumesPath = "/machine/volumes";
 
 function operationsOf({ make, remove, copies }: LocalVolumes, name: string, from: string) {
@@ -23,7 +23,9 @@ function operationsOf({ make, remove, copies }: LocalVolumes, name: string, from
   }));
 }
 
-/** A copy may outlast any request. The response is then 202, and the next request waits for the same copy. */
+/**
+ * Serves volume operations. If one outlasts the request, the response is 202 and a repeated request waits for it again.
+ */
 export function serveLocalVolumes(volumes: LocalVolumes, timers: Timers): (request: Request) => Promise<Response> {
   const running = new Map<string, Promise<{ result?: unknown; error?: string }>>();
   return async (request) => {
@@ -44,7 +46,9 @@ export function serveLocalVolumes(volumes: LocalVolumes, timers: Timers): (reque
   };
 }
 
-/** @param origin of the machine's kubelet. A call rejects with Unavailable if its outcome is unknown. */
+/**
+ * Returns a client whose calls reject with Unavailable if the outcome is unknown. @param origin the kubelet's origin
+ */
 export function connectLocalVolumes(origin: string, http: Pick<HttpClient, "fetch">, timers: Timers): LocalVolumes {
   async function post(query: URLSearchParams): Promise<{ status: number; body: unknown }> {
     using deadline = abortAfter(timers, 2 * limits.remoteVolumeWaitMs);
@@ -66,7 +70,7 @@ export function connectLocalVolumes(origin: string, http: Pick<HttpClient, "fetc
       if (status !== 202) throw new Error(text(record(body).error));
     }
   }
-  /** The path becomes a hostPath, so a kubelet must not be able to name just any directory. */
+  /** Validates the returned path, because it becomes a hostPath and a kubelet must not name an arbitrary directory. */
   async function create(operation: string, name: string, from?: string): Promise<string> {
     const path = text(await call(operation, name, from));
     if (path.endsWith(`/${name}`)) return path;

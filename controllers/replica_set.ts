@@ -21,7 +21,7 @@ export function replicationController(informers: Informers): Controller {
   return replicasController(informers, replicationControllers, informers.replicationControllers, asReplicaSet);
 }
 
-/** @param read the object as a ReplicaSet, by whose rules it is kept */
+/** @param read converts the object to a ReplicaSet */
 function replicasController<T extends KubeObject>(
   { pods }: Informers,
   info: ResourceInfo,
@@ -30,7 +30,7 @@ function replicasController<T extends KubeObject>(
 ): Controller {
   const failures = new Map<string, NonNullable<ReplicaSetView["failure"]>>();
 
-  /** Active pods of all its kind that have the same owner, by node. */
+  /** Counts, by node, the active pods of all replica sets that have the same owner. */
   function neighboursOf(ownerUid: string | undefined, own: readonly Readonly<Pod>[]): Map<string, number> {
     const related = ownerUid === undefined
       ? own
@@ -81,7 +81,7 @@ function replicasController<T extends KubeObject>(
   });
 }
 
-/** The status belongs to the object as it is served, however the core read it. */
+/** Redirects status updates to the original object, since the reconciler saw it converted to a ReplicaSet. */
 function statusWrittenTo(object: Readonly<KubeObject>, decision: Decision): Decision {
   const actions = decision.actions.map((action) =>
     action.kind === "updateStatus"

@@ -10,7 +10,7 @@ import { onAnyChange } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 import * as limits from "./limits.ts";
 
-/** Keys are pods that name claims or templates. */
+/** Creates ResourceClaims for pods. Queue keys are the pods that refer to claims or templates. */
 export function podClaimsController({ pods, resourceClaims, resourceClaimTemplates }: Informers): Controller {
   return {
     name: "resourceclaim-template",
@@ -68,7 +68,7 @@ export function resourceClaimController(
         let pod = pods.get(`${namespace}/${name}`);
         if (pod?.metadata?.uid !== uid) {
           pod = await lookUp<Pod>(client, podsInfo, name, namespace);
-          // The informer may never show it, nor its end.
+          // Requeue, because the informer may never see this pod or its deletion.
           if (pod?.metadata?.uid === uid) await context.execute(decide([], limits.strayPodMs));
         }
         if (pod?.metadata?.uid !== uid || isDone(pod)) ended.add(uid);

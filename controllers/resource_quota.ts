@@ -10,9 +10,9 @@ import { catchUp, type Watched } from "./look_up.ts";
 import type { Controller } from "./runner.ts";
 
 /**
- * Keeps the status of ResourceQuotas: counts anew when a quota's limits change and when something goes that it counts.
- * What is new was charged by admission already, perhaps before the informers see it; so after a charge it waits a while
- * before it counts, which also finds what was charged and then not written.
+ * Maintains ResourceQuota status, recounting when the limits change or a counted object is deleted. Admission may
+ * charge an object before the informers see it, so the recount after a charge is delayed. That recount also releases
+ * charges for writes that failed.
  */
 export function resourceQuotaController(informers: Informers, client: RestClient): Controller {
   const { resourceQuotas } = informers;
@@ -51,7 +51,8 @@ export function resourceQuotaController(informers: Informers, client: RestClient
         informer.subscribe({
           deleted: recount,
           updated: (old, object) =>
-            variable.has(info) && quotasOf(object).length > 0 && usesOther(info, old, object) && recount(object),
+            kindsWithMutableUsage.has(info) && quotasOf(object).length > 0 && hasUsageChanged(info, old, object) &&
+            recount(object),
         });
       });
     },
@@ -59,7 +60,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
       const quota = resourceQuotas.get(key);
       if (quota === undefined) return;
       const namespace = quota.metadata?.namespace ?? "";
-      // Custom resources too, once they are listed.
+      // Include custom resources once their informers have synced.
       const listed = informers.all.filter(({ informer }) => informer.hasSynced).map(({ info }) => info);
       const kinds = [...new Set([...preferred, ...listed])]
         .filter((info) => info.namespaced && limitsKind(quota.spec?.hard, info));
@@ -71,7 +72,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
       };
       let decision = await recount();
       if (decision.actions.length > 0) {
-        // Counting by an informer that lacks what admission has charged would give that quota away again.
+        // Catch up first, because a stale informer would release quota that admission has just charged.
         await catchUp(client, kinds.flatMap((info) => informerOf(info) ?? []));
         decision = await recount();
       }
@@ -80,11 +81,11 @@ export function resourceQuotaController(informers: Informers, client: RestClient
   };
 }
 
-/** Kinds whose objects may come to use more or less. */
-const variable: ReadonlySet<ResourceInfo> = new Set([persistentVolumeClaims, pods, services]);
+/** The kinds whose quota usage can change on update. */
+const kindsWithMutableUsage: ReadonlySet<ResourceInfo> = new Set([persistentVolumeClaims, pods, services]);
 
-function usesOther(info: ResourceInfo, old: Readonly<KubeObject>, object: Readonly<KubeObject>): boolean {
-  // Whether a pod is past its end is not judged here: at the beginning of time none is.
+function hasUsageChanged(info: ResourceInfo, old: Readonly<KubeObject>, object: Readonly<KubeObject>): boolean {
+  // Pass time 0, so that no pod counts as past its deletion deadline.
   const before = usageOf(info, old, 0);
   const after = usageOf(info, object, 0);
   return before.size !== after.size || [...after].some(([name, amount]) => before.get(name)?.nanos !== amount.nanos);

@@ -21,18 +21,18 @@ import { catchUp } from "./look_up.ts";
 import { OwnWrites } from "./own_writes.ts";
 import { type Rebase } from "../api/time.ts";
 
-/** Asks for `key` to be reconciled, now or later. */
+/** Enqueues `key` for reconciliation, optionally after a delay. */
 export type Enqueue = (key: string, afterMs?: number) => void;
 
 /** The context that a controller may use while it reconciles one key. */
 export interface ReconcileContext {
-  /** Aborts when leadership is lost: nothing more may be written. */
+  /** Aborts when leadership is lost, after which no write is allowed. */
   readonly signal: AbortSignal;
   /** Milliseconds since the epoch, for timestamps. */
   readonly now: number;
-  /** The sum of the clock's steps since the process started. `now - steppedMs` never steps, and so measures durations. */
+  /** The sum of wall clock steps since the process started. Use `now - steppedMs` to measure durations. */
   readonly steppedMs: number;
-  /** Must be applied to a stored timestamp from which a deadline is counted. */
+  /** Corrects a stored timestamp for clock steps. Apply it before computing a deadline from the timestamp. */
   readonly rebase: Rebase;
   /**
    * Executes the decision's actions and schedules its requeue. If it rejects with `ActionError`, the key is retried
@@ -41,17 +41,19 @@ export interface ReconcileContext {
   execute(decision: Decision): Promise<void>;
 }
 
-/** One control loop. Its `sync` builds a view from the informers, asks its core, and carries the decision out. */
+/**
+ * A control loop. Its `sync` builds a view from the informers, calls the pure reconciler, and executes the decision.
+ */
 export interface Controller {
   readonly name: string;
   /** Upstream's name for the controller's work queue, if it differs from `name`. It labels the queue's metrics. */
   readonly queueName?: string;
   readonly workers?: number;
   /**
-   * The keys allocate from a shared pool, so one is reconciled at a time, after the informers show all earlier writes.
+   * Syncs one key at a time, after the informers have seen all earlier writes. Needed to allocate from a shared pool.
    */
   readonly serial?: boolean;
-  /** The objects that its keys name: one whose `sync` throws gets an Event. */
+  /** The objects that the keys refer to. If `sync` throws, an Event is recorded on the object. */
   readonly objects?: Pick<Informer<KubeObject>, "get">;
   /** All keys, which are enqueued when this manager becomes the leader. */
   keys(): Iterable<string>;
@@ -65,7 +67,7 @@ export interface ControllerDeps extends Pick<Platform, "clock" | "timers" | "log
   readonly steps: ClockSteps;
   readonly informers: Pick<Informers, "all">;
   readonly recorder: EventRecorder;
-  /** For Events that name a source of their own. */
+  /** Returns the recorder for Events that override their source. */
   readonly recorderOf?: (source: string) => EventRecorder;
 }
 
@@ -75,8 +77,8 @@ export interface ControllerRunner {
 }
 
 /**
- * Subscribes at once, before the informers start, but works only while leading: when it begins to lead it goes over all
- * keys, so whatever was enqueued before need not be kept.
+ * Creates a runner that subscribes immediately but works only while leading. Keys enqueued earlier are dropped, because
+ * a new leader syncs all keys.
  */
 export function createRunner(controller: Controller, deps: ControllerDeps): ControllerRunner {
   let queue: WorkQueue<string> | null = null;
@@ -97,12 +99,12 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
         try {
           for (const key of controller.keys()) own.add(key);
         } catch (error) {
-          // The other controllers go on, and so does this one with the keys that change.
+          // Keep running: this controller still syncs the keys that change, and other controllers are unaffected.
           log.error("cannot list the keys", { error: stackOf(error) });
         }
       }
       enqueueAll();
-      // Requeues were computed from the clock's former setting.
+      // After a clock step, sync all keys, because their requeue delays are no longer valid.
       deps.steps.subscribe(enqueueAll, leadership);
       const { serial = false, workers = limits.workersPerController } = controller;
       await runWorkers(own, serial ? 1 : workers, async (key) => {
@@ -112,13 +114,13 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           await deps.timers.sleep(limits.watchGatherMs, leadership);
         }
         if (!writes.isSeen(writer, deps.clock.monotonic())) {
-          // Usually the event of the write itself wakes the key sooner.
+          // This poll is a fallback: the write's own watch event usually requeues the key sooner.
           own.addAfter(key, limits.ownWritePollMs);
           return;
         }
         const executeDeps = { ...deps, watched: deps.informers.all };
         await writes.resync(writer, (informers) => {
-          // That of a kind which is no longer defined has stopped.
+          // Skip the informers of deleted CRDs, which have stopped.
           const running = informers.filter((each) => executeDeps.watched.some(({ informer }) => informer === each));
           return catchUp(deps.client, running);
         });
@@ -134,7 +136,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
             try {
               await execute(writer, decision.actions, writes, executeDeps, leadership);
             } catch (error) {
-              // A conflict, too, means that the informer lacks something, which the next key must not be decided without.
+              // A conflict also means that the informer is stale, so it must catch up before the next key is synced.
               if (serial && error instanceof ActionError) markOutcomeUnknown(writer, error.action, writes, executeDeps);
               throw error;
             }
@@ -143,7 +145,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           const watched = deps.informers.all.find(({ informer }) => informer === controller.objects);
           if (!isUnexpected(error) || object === undefined || watched === undefined) throw error;
           reportFailure({ log, recorder: deps.recorder }, watched.info, object, error);
-          throw new Error("reported as an Event", { cause: error }); // for the back-off
+          throw new Error("reported as an Event", { cause: error }); // Rethrown to trigger the back-off.
         });
       }, log);
     },
@@ -151,8 +153,8 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
 }
 
 /**
- * Whole milliseconds: a smaller remainder would not move a virtual clock. A deadline that has passed (or is NaN) was
- * known to the decision that names it, so reconciling again at once would only repeat that decision.
+ * Rounds a delay up to whole milliseconds, since a fraction would not advance a virtual clock. A past or NaN deadline
+ * gets a fixed delay, because an immediate sync would only repeat the same decision.
  */
 function wakeDelay(requeueAfterMs: number): number {
   return requeueAfterMs > 0 ? Math.min(Math.ceil(requeueAfterMs), limits.requestLookMs) : limits.overdueRecheckMs;

@@ -8,8 +8,8 @@ import { index, type Informers } from "./informers.ts";
 import { groupOf } from "./look_up.ts";
 
 /**
- * How many pods each of those should have that control `pods`: of built-in kinds by the informers, of all others by their
- * `/scale`, as upstream's disruption controller asks.
+ * Returns the desired replica count of each controller of `pods`. Built-in kinds come from the informers and others
+ * from `/scale`, as in upstream's disruption controller.
  */
 export async function scalesOf(
   pods: readonly Readonly<Pod>[],

@@ -4,7 +4,7 @@ import { reconcileServiceAccount, rootCaName } from "./core/service_account.ts";
 import type { Informers } from "./informers.ts";
 import type { Controller } from "./runner.ts";
 
-/** @param clusterCaPem what `kube-root-ca.crt` holds */
+/** @param clusterCaPem the content of `kube-root-ca.crt` */
 export function serviceAccountController(informers: Informers, clusterCaPem: string): Controller {
   const { configMaps, namespaces, serviceAccounts } = informers;
   return {

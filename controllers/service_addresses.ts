@@ -34,7 +34,7 @@ export function serviceCidrController({ serviceCidrs, services }: Informers, cli
   };
 }
 
-/** Keys are addresses. */
+/** Repairs IPAddress objects that disagree with the Services. Queue keys are IP addresses. */
 export function addressRepair({ ipAddresses, services }: Informers, client: RestClient): Controller {
   return {
     name: "ipaddress-repair",
@@ -46,7 +46,7 @@ export function addressRepair({ ipAddresses, services }: Informers, client: Rest
     async sync(key, context) {
       const repairs = () => repairAddress(key, ipAddresses.get(key), services.byIndex(index.clusterAddress, key));
       if (repairs().length === 0) return;
-      // More likely than damage is that one informer is ahead of the other.
+      // Catch up first, because a mismatch usually means that one informer is ahead of the other.
       await catchUp(client, [ipAddresses, services]);
       await context.execute(decide(repairs()));
     },

@@ -33,7 +33,7 @@ export function statefulSetController(informers: Informers): Controller {
   });
 }
 
-/** A pod may wait for the claim of an earlier one to be gone. */
+/** Requeues a set when one of its claims is deleted, because a new pod may be waiting for that. */
 function followClaims({ persistentVolumeClaims, statefulSets }: Informers, enqueue: Enqueue): void {
   persistentVolumeClaims.subscribe({
     deleted({ metadata }: Readonly<PersistentVolumeClaim>) {

@@ -11,23 +11,26 @@ import { catchUp } from "./look_up.ts";
 import { onLatest } from "./owned.ts";
 import type { Controller, ReconcileContext } from "./runner.ts";
 
-/** Refusals that another try would meet again. */
-const finalCodes = [400, 403, 405, 413, 422];
+/** The HTTP statuses for which a retry cannot succeed. */
+const nonRetryableCodes = [400, 403, 405, 413, 422];
 
-/** A new leader begins anew, which costs no writes for what is done. */
+/** A migration's in-memory progress. A new leader starts over, but migrated objects cause no further writes. */
 interface Pass {
-  /** The generation of the resource's CRD when the pass began. A later one may store another version. */
+  /** The CRD's generation when the pass began. A later generation may have another storage version. */
   readonly generation: number | undefined;
-  /** Keys of the objects. */
+  /** The keys of the objects that remain to be migrated. */
   readonly left: Set<string>;
 }
 
-/** Patches every object of a resource with nothing. An apiserver then writes those that are of an old version or key. */
+/**
+ * Sends an empty patch for every object of a resource, so that the apiserver rewrites those stored with an old version
+ * or encryption key.
+ */
 export function storageMigrator(migrations: Informer<Migration>, informers: Informers, client: RestClient): Controller {
   /** The pass of each migration, by its UID. */
   const passes = new Map<string | undefined, Pass>();
 
-  /** @returns why it cannot be done @throws where another try may help */
+  /** @returns the error message of a permanent failure @throws on a transient failure */
   async function rewrite(info: ResourceInfo, { left }: Pass, signal: AbortSignal): Promise<string | undefined> {
     let refusal: string | undefined;
     await inBatches([...left], limits.maxBatch, signal, async (key) => {
@@ -37,8 +40,9 @@ export function storageMigrator(migrations: Informer<Migration>, informers: Info
         left.delete(key);
       } catch (error) {
         if (isNotFound(error)) left.delete(key);
-        else if (error instanceof ApiError && finalCodes.includes(error.code)) refusal = `${key}: ${error.message}`;
-        else throw error;
+        else if (error instanceof ApiError && nonRetryableCodes.includes(error.code)) {
+          refusal = `${key}: ${error.message}`;
+        } else throw error;
       }
     });
     return refusal;

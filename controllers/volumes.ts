@@ -16,11 +16,11 @@ import { onAnyChange, onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 import type { Drivers } from "./storage/drivers.ts";
 
-/** Finds a volume for each claim, or asks its class's provisioner for one. */
+/** Binds each claim to a volume, or requests one from its class's provisioner. */
 export function claimController(informers: Informers, drivers: Pick<Drivers, "serves">): Controller {
   const { persistentVolumeClaims: claims, persistentVolumes: volumes, storageClasses, nodes, pods } = informers;
 
-  /** Claims without a volume that say this class; "" for those that say none. */
+  /** Returns the unbound claims with this storageClassName, or with none for "". */
   const pendingOf = (className: string) => claims.byIndex(index.pendingClass, className);
 
   return controllerFor(claims, {
@@ -40,7 +40,7 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
         wakePending("");
       };
       onLatest(storageClasses, classChanged);
-      // A claim says which pod it waits for, once that pod has had time to be scheduled.
+      // Requeue after the pod has had time to be scheduled, to record which pod the claim is waiting for.
       pods.subscribe({
         added: (pod) => !pod.spec?.nodeName && claimKeysOf(pod).forEach((key) => enqueue(key, limits.consumerWaitMs)),
       });
@@ -67,13 +67,13 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
   });
 }
 
-/** Says of each volume whether it is free, bound or given up. */
+/** Maintains the phase of each volume: Available, Bound, Released or Failed. */
 export function volumeController(
   { persistentVolumeClaims: claims, persistentVolumes: volumes }: Informers,
   client: RestClient,
 ): Controller {
-  /** The informer may not know a claim yet whose volume it shows: data depend on the answer. */
-  async function look({ namespace, name = "", uid }: ObjectReference): Promise<PersistentVolumeClaim | null> {
+  /** Gets a claim, falling back to a live read, because a stale cache miss could get the volume's data deleted. */
+  async function getClaim({ namespace, name = "", uid }: ObjectReference): Promise<PersistentVolumeClaim | null> {
     const cached = claims.get(`${namespace}/${name}`);
     if (cached !== undefined && cached.metadata?.uid === uid) return cached;
     return await lookUp<PersistentVolumeClaim>(client, persistentVolumeClaims, name, namespace) ?? null;
@@ -90,18 +90,18 @@ export function volumeController(
     },
     async reconcile(volume, context) {
       const { claimRef } = volume.spec ?? {};
-      const claim = claimRef?.uid === undefined ? null : await look(claimRef);
+      const claim = claimRef?.uid === undefined ? null : await getClaim(claimRef);
       await context.execute(reconcileVolume(volume, claim));
     },
   });
 }
 
-/** Keeps claims that pods use, however early they are deleted. */
+/** Blocks the deletion of claims that pods use. */
 export function claimProtection({ persistentVolumeClaims: claims, pods }: Informers, client: RestClient): Controller {
-  // Upstream: a pod without a node uses nothing yet, and will not start with a claim in deletion.
+  // As upstream, an unscheduled pod does not use a claim, since it cannot start with one that is being deleted.
   const uses = (key: string) => (pod: Readonly<Pod>) =>
     (pod.spec?.nodeName ?? "") !== "" && claimKeysOf(pod).includes(key);
-  /** The informer may not know a pod yet that has just begun: data depend on the answer. */
+  /** Falls back to a live list, because missing a newly started pod could get its data deleted. */
   async function isUsed(key: string, namespace: string): Promise<boolean> {
     if (pods.byIndex(index.claim, key).some(uses(key))) return true;
     const { items } = await client.list<Pod>(podsInfo, { namespace });
@@ -156,7 +156,7 @@ export function attributesClassProtection(informers: Informers, client: RestClie
   };
 }
 
-/** Makes the claims of pods' generic ephemeral volumes. */
+/** Creates the claims for pods' generic ephemeral volumes. */
 export function ephemeralVolumeController({ persistentVolumeClaims: claims, pods }: Informers): Controller {
   const isConcerned = (pod: Readonly<Pod>) => (pod.spec?.volumes ?? []).some((each) => each.ephemeral !== undefined);
   return {
@@ -167,7 +167,7 @@ export function ephemeralVolumeController({ persistentVolumeClaims: claims, pods
     subscribe(enqueue) {
       pods.subscribe({ added: (pod) => isConcerned(pod) && enqueue(keyOf(pod)) });
       claims.subscribe({
-        // Deleted under a pod that still needs it.
+        // Recreate a claim that was deleted while its pod still needs it.
         deleted: (claim) =>
           pods.byIndex(index.claim, keyOf(claim)).filter(isConcerned).map(keyOf).forEach((key) => enqueue(key)),
       });

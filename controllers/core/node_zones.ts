@@ -1,14 +1,14 @@
 import type { Node } from "../../api/gen/types.ts";
 
-/** With fewer nodes than this lost, a zone is never thought to be cut off. */
-const fewLost = 3;
-/** From this share of lost nodes on, it is (--unhealthy-zone-threshold). */
-const cutOffShare = 0.55;
-/** Beyond so many nodes a zone that is cut off gives some up all the same, ever so slowly (--large-cluster-size-threshold). */
+/** A zone with fewer unhealthy nodes than this is never considered partitioned. */
+const minUnhealthyNodes = 3;
+/** A zone is considered partitioned if this fraction of its nodes is unhealthy (--unhealthy-zone-threshold). */
+const unhealthyZoneThreshold = 0.55;
+/** A partitioned zone with more nodes than this still evicts, at a reduced rate (--large-cluster-size-threshold). */
 const largeZone = 50;
 const slowdown = 10;
 
-/** As upstream joins them: a NUL keeps a region's name apart from its zone's. "" where the node says neither. */
+/** Returns the node's zone key, with a NUL between region and zone as upstream, or "" if it has neither label. */
 export function zoneOf({ metadata }: Readonly<Node>): string {
   const [region, zone] = ["region", "zone"].map((part) =>
     metadata?.labels?.[`failure-domain.beta.kubernetes.io/${part}`] ??
@@ -22,9 +22,7 @@ export interface ZoneHealth {
   lost: number;
 }
 
-/**
- * Returns the health of each zone. Nodes that are expected to be away now and then say so by a label, and do not count.
- */
+/** Counts the healthy and unhealthy nodes of each zone, skipping nodes with the exclude-disruption label. */
 export function surveyZones(
   nodes: readonly Readonly<Node>[],
   isLost: (node: Readonly<Node>) => boolean,
@@ -40,9 +38,9 @@ export function surveyZones(
 }
 
 /**
- * How long a zone waits between two nodes whose pods it gives up; Infinity for not at all. When most nodes of a zone are lost
- * at once, they are more likely cut off than dead, and their pods run on.
- * @param intervalMs while all is well (one divided by --node-eviction-rate)
+ * Returns the minimum interval between node evictions in a zone, or Infinity to stop them. If most nodes fail at once,
+ * a network partition is the likely cause and their pods are still running.
+ * @param intervalMs the interval for a healthy zone (1 / --node-eviction-rate)
  * @see kubernetes pkg/controller/nodelifecycle ComputeZoneState, ReducedQPSFunc
  */
 export function evictionIntervalMs(
@@ -50,7 +48,7 @@ export function evictionIntervalMs(
   intervalMs: number,
 ): number {
   const { ready, lost } = zone;
-  const isCutOff = ready > 0 && lost >= fewLost && lost / (ready + lost) >= cutOffShare;
-  if (!isCutOff) return intervalMs;
+  const isPartitioned = ready > 0 && lost >= minUnhealthyNodes && lost / (ready + lost) >= unhealthyZoneThreshold;
+  if (!isPartitioned) return intervalMs;
   return ready + lost > largeZone ? slowdown * intervalMs : Infinity;
 }

@@ -9,7 +9,10 @@ import type { Action } from "./action.ts";
 export const servingSigner = "kubernetes.io/kube-apiserver-serving";
 export const identitySigner = "sauropod.dev/pod-identity";
 
-/** One bundle for the signer, named after its content. A new one is there before the old one goes. */
+/**
+ * Keeps one ClusterTrustBundle for the signer, named by a content hash. The new one is created before the old is
+ * deleted.
+ */
 export function publishBundle(
   signerName: string,
   trustBundle: string,
@@ -32,7 +35,7 @@ export interface Denial {
   readonly message: string;
 }
 
-/** Times are whole seconds, as a certificate holds them, in milliseconds since 1970. */
+/** Times are in ms since the epoch, rounded to whole seconds as in a certificate. */
 export interface Grant {
   readonly names: { readonly uris: readonly string[]; readonly dnsNames: readonly string[] };
   readonly notBefore: number;
@@ -40,7 +43,7 @@ export interface Grant {
   readonly notAfter: number;
 }
 
-/** A pod is certified as its service account, and under the names of the Services that lead to it. */
+/** Grants or denies a pod certificate. It names the pod's ServiceAccount and the Services that select the pod. */
 export function judgeIdentity(
   request: Readonly<V1beta1PodCertificateRequest>,
   pod: Readonly<Pod> | undefined,

@@ -10,15 +10,16 @@ import { outOfServiceTaint } from "./node_lifecycle.ts";
 export interface PodGcView {
   readonly nodes: readonly Readonly<Node>[];
   readonly pods: readonly Readonly<Pod>[];
-  /** Names of nodes that were looked up live, after a while, and are not there. */
+  /** The nodes that a delayed live lookup has confirmed to be deleted. */
   readonly absentNodes: ReadonlySet<string>;
-  /** Finished pods that may stay. */
+  /** The number of terminated pods to keep. */
   readonly threshold: number;
 }
 
 /**
- * Removes pods that no kubelet will ever remove: of nodes that are gone, of nodes declared out of service, deleted before
- * they were assigned; and the oldest finished ones beyond the threshold. @param now ms since the epoch
+ * Deletes pods that no kubelet will remove: those on deleted nodes, terminating ones that are unscheduled or on
+ * out-of-service nodes, and the oldest terminated ones above the threshold.
+ * @param now ms since the epoch
  */
 export function collectPods(view: PodGcView, now: number): Decision {
   const actions: Action[] = [];
@@ -37,14 +38,14 @@ export function collectPods(view: PodGcView, now: number): Decision {
   return decide(actions);
 }
 
-/** Declared so by an administrator, and indeed not ready. */
+/** Returns whether a node has the out-of-service taint and is not ready. */
 export function isOutOfService(node: Readonly<Node>): boolean {
   const declared = node.spec?.taints?.some((taint) => taint.key === outOfServiceTaint) ?? false;
   const ready = findCondition(node, "Ready");
   return declared && ready?.status !== "True";
 }
 
-/** Without grace, for nobody is left to use it. @param why a disruption to note on a pod that had not finished */
+/** Force-deletes a pod, since no kubelet will stop it. @param why the DisruptionTarget message for an unfinished pod */
 function remove(pod: Readonly<Pod>, why: string | null, now: number): Action[] {
   const gone: Action = { kind: "delete", info: pods, objects: [pod], gracePeriodSeconds: 0 };
   if (isPodTerminal(pod)) return [gone];

@@ -6,9 +6,10 @@ const deletionCostAnnotation = "controller.kubernetes.io/pod-deletion-cost";
 const phaseRank: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
 
 /**
- * The `count` pods to delete first, as upstream ranks them: not assigned before assigned, pending before running, not
- * ready before ready, cheaper deletion cost, more neighbours on the node, ready for a shorter time (in powers of two),
- * more restarts, younger. @param neighbours active pods of the same workload, by node @param now ms since the epoch
+ * Returns the `count` pods to delete first, in upstream's order: unscheduled, pending, not ready, lower deletion cost,
+ * more replicas on the node, ready for less time (on a log scale), more restarts, newer.
+ * @param neighbours the workload's active pod count by node
+ * @param now ms since the epoch
  */
 export function podsToDelete(
   pods: readonly Readonly<Pod>[],
@@ -28,7 +29,7 @@ export function podsToDelete(
   return ranked.slice(0, Math.max(0, count)).map(({ pod }) => pod);
 }
 
-/** Lower goes first, compared place by place. */
+/** Returns a sort key that is compared element by element. Lower values are deleted first. */
 function rankOf(pod: Readonly<Pod>, neighbours: ReadonlyMap<string, number>, now: number): number[] {
   const node = pod.spec?.nodeName ?? "";
   const ready = isPodReady(pod);
@@ -45,7 +46,7 @@ function rankOf(pod: Readonly<Pod>, neighbours: ReadonlyMap<string, number>, now
   ];
 }
 
-/** The power of two of an age in seconds: a longer age is to be kept, small differences do not count. */
+/** Returns the base-2 logarithm of an age in seconds, so that small differences in age are ignored. */
 function magnitude(now: number, since: string | undefined): number {
   const time = since === undefined ? undefined : parseTime(since);
   if (time === undefined) return -1;

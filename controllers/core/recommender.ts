@@ -1,4 +1,4 @@
-/** A round of one VerticalPodAutoscaler: what was measured goes into its history, and the history into its status. */
+/** Runs one round of a VerticalPodAutoscaler: adds samples to its history and derives the status from that. */
 import { type NewCondition, setConditions } from "../../api/conditions.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
@@ -26,13 +26,13 @@ import { controllerReference } from "./claim.ts";
 import { ContainerUsage, type Estimate, type UsageSample } from "./container_usage.ts";
 import { dayMs } from "./usage_histogram.ts";
 
-/** A container that was not measured for so long is forgotten. */
+/** A container's history is dropped after this long without samples. */
 const historyMs = 8 * dayMs;
 
 /** The usage of each container, by its name. */
 export type History = Map<string, ContainerUsage>;
 
-/** A problem: the target, or the metrics, cannot be read. */
+/** A round's measurements. A Problem means that the target or the metrics could not be read. */
 export type Measured = Problem | {
   readonly pods: readonly Readonly<Pod>[];
   readonly samples: readonly UsageSample[] | Problem;
@@ -129,14 +129,14 @@ function recommend(
   return result;
 }
 
-/** The bound in the place of an amount on that side of it. A bound of 0 is none. */
+/** Clamps an amount to a lower (`side` -1) or upper (`side` 1) bound. A bound of 0 is ignored. */
 function bounded(amount: Quantity, text: string | number | undefined, side: -1 | 1): Quantity {
   const bound = tryParseQuantity(String(text ?? 0));
   if (bound === undefined || compareQuantities(bound, quantityFromInteger(0)) <= 0) return amount;
   return compareQuantities(amount, bound) === side ? bound : amount;
 }
 
-/** One checkpoint a container, owned by the autoscaler. @param present those that it owns */
+/** Writes one checkpoint per container, owned by the autoscaler. @param present its existing checkpoints */
 export function saveHistory(
   autoscaler: Readonly<VerticalAutoscaler>,
   history: History,
@@ -151,7 +151,7 @@ export function saveHistory(
     const old = byContainer.get(containerName);
     const ownerReferences = [{ ...controllerReference(verticalAutoscalers, autoscaler), blockOwnerDeletion: false }];
     const object: UsageCheckpoint = {
-      // Generated, or container `b-c` of autoscaler `a` would have the name of container `c` of `a-b`.
+      // Generate the name, because autoscaler `a` with container `b-c` would collide with `a-b` and `c`.
       metadata: old?.metadata ??
         { generateName: `${name}-${containerName}-`.slice(0, 200), namespace, ownerReferences },
       spec: { vpaObjectName: name, containerName },

@@ -1,4 +1,4 @@
-/** This module has the code shared by the controllers that make pods from a template. */
+/** Helpers for the controllers that create pods from a template. */
 import type { Pod, PodTemplateSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { isPodAvailable, isPodReady, podCondition } from "../../api/pods.ts";
@@ -7,7 +7,7 @@ import { parseTime } from "../../api/time.ts";
 import { type Action, eventsFor, sooner } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 
-/** A pod of the owner's template, to be named by the server. */
+/** Builds a pod from the owner's template. The API server generates its name. */
 export function podFromTemplate(
   info: ResourceInfo,
   owner: Readonly<KubeObject>,
@@ -26,7 +26,7 @@ export function podFromTemplate(
   };
 }
 
-/** Makes pods, in upstream's words to the owner's users. */
+/** Returns the action that creates pods and records upstream's events on their owner. */
 export function podCreation(info: ResourceInfo, owner: Readonly<KubeObject>, objects: readonly Pod[]): Action {
   const announce = eventsFor(info, owner);
   return {
@@ -38,7 +38,7 @@ export function podCreation(info: ResourceInfo, owner: Readonly<KubeObject>, obj
   };
 }
 
-/** As {@linkcode podCreation}. */
+/** Returns the action that deletes pods and records upstream's events on their owner. */
 export function podDeletion(
   info: ResourceInfo,
   owner: Readonly<KubeObject>,

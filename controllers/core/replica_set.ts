@@ -11,19 +11,19 @@ import { nextAvailable, podCreation, podDeletion, podFromTemplate } from "./repl
 
 export interface ReplicaSetView {
   readonly replicaSet: Readonly<ReplicaSet>;
-  /** The object's resource, by default ReplicaSets. A ReplicationController is kept by the same rules. */
+  /** The resource type, which defaults to ReplicaSets. ReplicationControllers use the same logic. */
   readonly info?: ResourceInfo;
-  /** Pods of the namespace that it controls, and those that nothing controls. */
+  /** The namespace's pods that the ReplicaSet controls or that have no controller. */
   readonly pods: readonly Readonly<Pod>[];
-  /** Active pods of ReplicaSets with the same owner, by node; used when pods are to be deleted. */
+  /** The active pod count by node over all ReplicaSets with the same owner, used to rank pods for deletion. */
   readonly neighbours: ReadonlyMap<string, number>;
   /** The failure of the last reconciliation, if there was one. */
   readonly failure: { readonly verb: "create" | "delete"; readonly message: string } | null;
-  /** Pods that may be created or deleted at once. */
+  /** The maximum number of pods to create or delete per sync. */
   readonly burst: number;
 }
 
-/** Keeps as many pods as the ReplicaSet asks for. @param now ms since the epoch */
+/** Creates or deletes pods to match the ReplicaSet's replica count. @param now ms since the epoch */
 export function reconcileReplicaSet(view: ReplicaSetView, now: number): Decision {
   const { replicaSet, info = replicaSets } = view;
   const spec = replicaSet.spec;
@@ -36,11 +36,10 @@ export function reconcileReplicaSet(view: ReplicaSetView, now: number): Decision
   const moves = replicaSet.metadata?.deletionTimestamp === undefined ? scale(view, active, now) : [];
   actions.push(...moves);
 
-  // With nothing to make or delete, whatever kept that from being done is over.
+  // With no pods to create or delete, any earlier failure is resolved.
   const failure = moves.length === 0 ? null : view.failure;
   const status = statusOf({ ...view, failure }, active, terminating, now);
-  // Scaling changes pods, not this object, so the status may be written beside it; but first, or a failure to create
-  // would keep the condition that tells of it from being written.
+  // Write the status first, or a failing creation would block the ReplicaFailure condition that reports it.
   const changed = !equalJson(status, replicaSet.status ?? {});
   const update: Action[] = changed
     ? [{ kind: "updateStatus", info, object: { ...replicaSet, status } as ReplicaSet }]
@@ -92,7 +91,7 @@ function conditionsOf({ replicaSet, failure }: ReplicaSetView, now: number): Rep
   const before = replicaSet.status?.conditions ?? [];
   const others = before.filter((condition) => condition.type !== "ReplicaFailure");
   if (failure === null) return others;
-  // The first failure stays until it is over: each retry's words would only make the object change all the time.
+  // Keep the first failure's message until it is resolved, so that retries do not keep updating the object.
   const known = before.find((condition) => condition.type === "ReplicaFailure");
   return [
     ...others,

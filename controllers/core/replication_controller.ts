@@ -1,6 +1,6 @@
 import type { ReplicaSet, ReplicationController } from "../../api/gen/types.ts";
 
-/** A ReplicationController is a ReplicaSet with a selector of plain labels. */
+/** Converts a ReplicationController to a ReplicaSet, which differs only in its selector format. */
 export function asReplicaSet(controller: Readonly<ReplicationController>): ReplicaSet {
   const { selector, ...spec } = controller.spec ?? {};
   const { metadata, status } = controller;

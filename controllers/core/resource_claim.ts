@@ -1,4 +1,4 @@
-/** The life of ResourceClaims around their allocation, which is a scheduler's (KEP-4381). */
+/** Manages the lifecycle of ResourceClaims, except for allocation, which the scheduler does (KEP-4381). */
 import type {
   Pod,
   PodResourceClaimStatus,
@@ -26,19 +26,22 @@ export interface PodClaimsView {
   templateNamed(name: string): Readonly<ResourceClaimTemplate> | undefined;
 }
 
-/** The pods that a claim is reserved for, and the one that it was made for. */
+/** Returns the pods that a claim is reserved for, and the pod that owns it. */
 export function podsNamedBy({ metadata, status }: Readonly<ResourceV1ResourceClaim>): { name: string; uid: string }[] {
   const owner = controllerOf(metadata);
   const reserving = (status?.reservedFor ?? []).filter(({ apiGroup, resource }) => !apiGroup && resource === "pods");
   return owner?.kind === "Pod" && owner.apiVersion === "v1" ? [...reserving, owner] : reserving;
 }
 
-/** It will never run, or never again. */
+/** Returns whether a pod has terminated or was deleted before it was scheduled. */
 export function isDone(pod: Readonly<Pod>): boolean {
   return isPodTerminal(pod) || (pod.metadata?.deletionTimestamp !== undefined && !pod.spec?.nodeName);
 }
 
-/** Makes a pod's claims from their templates and names them in its status; reserves for a pod that no scheduler placed. */
+/**
+ * Creates a pod's claims from templates and records them in its status. Also reserves claims for a pod that bypassed
+ * the scheduler.
+ */
 export function reconcilePodClaims(view: PodClaimsView): Decision {
   const { pod, owned } = view;
   if (!isPodActive(pod)) return decide([]);
@@ -91,7 +94,9 @@ function fromTemplate({ pod, templateNamed }: PodClaimsView, entry: string, temp
   return { kind: "create", info: resourceClaims, object, failed: failure("create ResourceClaim: {error}") };
 }
 
-/** Where it is too long both parts are cut, since the server would cut off the entry alone. */
+/**
+ * Builds a claim's generateName. Both parts are shortened if needed, because the server would truncate only the end.
+ */
 function claimPrefix(pod: string, entry: string): string {
   const whole = `${pod}-${entry}-`;
   const cut = (part: string) => part.slice(0, Math.floor(part.length * prefixMax / whole.length));
@@ -107,7 +112,10 @@ function reserve(claim: Readonly<ResourceV1ResourceClaim>, { metadata, spec }: R
     : [setStatus(claim, { reservedFor: [...reservedFor, { resource: "pods", name, uid }] })];
 }
 
-/** Frees a claim's devices with its last pod, and deletes one that was made for a pod. @param ended uids of pods that are done or gone */
+/**
+ * Deallocates a claim when its last pod ends, and deletes it if that pod owns it.
+ * @param ended the UIDs of pods that have finished or were deleted
+ */
 export function releaseClaim(claim: Readonly<ResourceV1ResourceClaim>, ended: ReadonlySet<string>): Action[] {
   const { allocation, reservedFor = [] } = claim.status ?? {};
   const { finalizers = [], deletionTimestamp } = claim.metadata ?? {};
@@ -115,7 +123,7 @@ export function releaseClaim(claim: Readonly<ResourceV1ResourceClaim>, ended: Re
   const frees = staying.length === 0 && finalizers.includes(allocatedFinalizer) && allocation !== undefined;
   if (staying.length < reservedFor.length || (frees && deletionTimestamp !== undefined)) {
     if (!frees) return [setStatus(claim, { reservedFor: staying })];
-    // Only on top of that very write: a scheduler sets the finalizer first, and the next allocation after it.
+    // Remove the finalizer only if nothing changed after the status write, since a scheduler may be reallocating.
     const patch = { metadata: { finalizers: finalizers.filter((each) => each !== allocatedFinalizer) } };
     return [
       setStatus(claim, { reservedFor: staying, allocation: null, devices: null }),
@@ -134,8 +142,8 @@ function setStatus(object: Readonly<ResourceV1ResourceClaim>, status: Readonly<R
 }
 
 /**
- * Deletes the pods that use a device whose NoExecute taint their claim does not tolerate, or no longer (KEP-5055).
- * @param slicesOf those of a pool, by `driver/pool`
+ * Evicts the pods that use a device with a NoExecute taint, once the claim no longer tolerates it (KEP-5055).
+ * @param slicesOf returns a pool's ResourceSlices by `driver/pool`
  */
 export function evictForTaints(
   claim: Readonly<ResourceV1ResourceClaim>,

@@ -13,9 +13,8 @@ export interface Counted {
 }
 
 /**
- * Recounts a quota: its status has what spec.hard says and what is really used. Admission only ever adds; here what has
- * gone is given back.
- * @param now ms since the epoch: pods past their end cost nothing
+ * Recomputes a quota's `status.hard` and `status.used`. Admission only adds usage, so this is what releases it.
+ * @param now ms since the epoch, to exclude pods past their deletion deadline
  * @see kubernetes pkg/controller/resourcequota
  */
 export function reconcileQuota(quota: Readonly<ResourceQuota>, counted: readonly Counted[], now: number): Decision {
@@ -29,7 +28,7 @@ export function reconcileQuota(quota: Readonly<ResourceQuota>, counted: readonly
   const used: Record<string, string> = {};
   for (const [name, limit] of Object.entries(quota.spec?.hard ?? {})) {
     hard[name] = canonicalQuantity(limit);
-    // The usage of a name that no resource counts in is unknown.
+    // Omit the usage of a quota name that no known resource counts towards.
     if (!counted.some(({ info }) => countsIn(info, name))) continue;
     used[name] = formatQuantity(total.get(name) ?? quantityFromInteger(0));
   }

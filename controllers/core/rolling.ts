@@ -1,21 +1,21 @@
 import type { Deployment } from "../../api/gen/types.ts";
 import { scaledValue } from "../../api/int_or_string.ts";
 
-/** A ReplicaSet as the arithmetic of a rollout sees it. */
+/** The counts of a ReplicaSet that rollout calculations need. */
 export interface Share {
   readonly name: string;
-  /** Order of creation, oldest first. */
+  /** The position in creation order, oldest first. */
   readonly age: number;
-  /** The replicas that the ReplicaSet's spec asks for, or is about to. */
+  /** The ReplicaSet's `spec.replicas`, including the pending change. */
   replicas: number;
   /**
-   * Pods that its status counts: more than `replicas` while it has not followed a shrinking yet. Infinity while its
-   * controller has not seen its last change at all, and may still be making pods for an earlier size.
+   * `status.replicas`, which exceeds `replicas` until a scale-down completes. Infinity if the latest spec has not been
+   * observed, because pods may still be created for an earlier size.
    */
   readonly present: number;
   /** The available replicas in the ReplicaSet's status. */
   readonly available: number;
-  /** replicas + maxSurge of the Deployment when this was scaled last; 0 when not recorded. */
+  /** The Deployment's replicas + maxSurge when this ReplicaSet was last scaled, or 0 if not recorded. */
   readonly maxReplicasBefore: number;
 }
 
@@ -24,7 +24,7 @@ export interface Fenceposts {
   readonly unavailable: number;
 }
 
-/** maxSurge rounded up and maxUnavailable rounded down, pods; never both 0, or no rollout could begin. */
+/** Resolves maxSurge (rounded up) and maxUnavailable (rounded down). If both were 0, no rollout could start. */
 export function fencepostsOf(deployment: Readonly<Deployment>): Fenceposts {
   const { strategy, replicas = 1 } = deployment.spec ?? {};
   if (strategy?.type === "Recreate") return { surge: 0, unavailable: 0 };
@@ -36,8 +36,9 @@ export function fencepostsOf(deployment: Readonly<Deployment>): Fenceposts {
 }
 
 /**
- * The size the new ReplicaSet may have now. Upstream goes by what the others' specs ask for; here pods that are still to
- * be deleted count as well, so that the surge holds for pods and not only for numbers. @param all the new one included
+ * Returns the allowed size of the new ReplicaSet. Unlike upstream, it also counts pods that are yet to be deleted, so
+ * that maxSurge bounds actual pods.
+ * @param all all ReplicaSets, including the new one
  */
 export function newShareSize(newShare: Share, all: readonly Share[], desired: number, { surge }: Fenceposts): number {
   if (newShare.replicas >= desired) return desired;
@@ -47,9 +48,8 @@ export function newShareSize(newShare: Share, all: readonly Share[], desired: nu
 }
 
 /**
- * Shrinks the old ReplicaSets as far as availability allows: first replicas that are not available anyway, then available
- * ones while more than the minimum are. Invariant: at least `desired - unavailable` available pods are asked to stay.
- * Changes `olds`; true when something shrank.
+ * Scales down the old ReplicaSets, unavailable replicas first, while keeping at least `desired - unavailable` available
+ * pods. Mutates `olds` and returns whether any was scaled down.
  */
 export function shrinkOld(
   newShare: Share,
@@ -66,12 +66,12 @@ export function shrinkOld(
   const ordered = [...olds].sort((a, b) => a.age - b.age);
   let shrank = 0;
   for (const old of ordered) {
-    const sick = Math.min(mayGo, Math.max(0, old.replicas - old.available));
-    old.replicas -= sick;
-    mayGo -= sick;
-    shrank += sick;
+    const unavailableRemoved = Math.min(mayGo, Math.max(0, old.replicas - old.available));
+    old.replicas -= unavailableRemoved;
+    mayGo -= unavailableRemoved;
+    shrank += unavailableRemoved;
   }
-  // Pods that are available but no longer wanted are about to go, and must not be counted on.
+  // Do not count available pods above `replicas`, because they are about to be deleted.
   let spare = all.reduce((sum, share) => sum + Math.min(share.replicas, share.available), 0) - minAvailable;
   for (const old of ordered) {
     const gone = Math.max(0, Math.min(old.replicas, spare));
@@ -83,8 +83,8 @@ export function shrinkOld(
 }
 
 /**
- * Spreads a change of the Deployment's size over its active ReplicaSets in proportion to their sizes, so that scaling in
- * the middle of a rollout keeps the mix; the largest takes what rounding leaves. Changes `shares`.
+ * Distributes a change in the Deployment's size over its active ReplicaSets in proportion to their sizes, so that
+ * scaling during a rollout keeps their ratio. The largest gets the remainder. Mutates `shares`.
  */
 export function scaleProportionally(
   shares: readonly Share[],
@@ -110,7 +110,7 @@ export function scaleProportionally(
   for (const share of ordered) share.replicas = Math.max(0, share.replicas);
 }
 
-/** How many replicas `share` is to gain (or lose, negative) for its part in the Deployment to stay the same. */
+/** Returns the change in replicas, possibly negative, that keeps this ReplicaSet's proportion of the Deployment. */
 function proportionOf(share: Share, desired: number, surge: number, replicasBefore: number): number {
   if (desired === 0) return -share.replicas;
   const before = share.maxReplicasBefore > 0 ? share.maxReplicasBefore : replicasBefore;

@@ -16,7 +16,7 @@ export interface ServiceAccountView {
   readonly clusterCaPem: string;
 }
 
-/** Every namespace has a ServiceAccount `default` and a ConfigMap with the certificate that clients are to trust. */
+/** Ensures that a namespace has the `default` ServiceAccount and the root CA ConfigMap. */
 export function reconcileServiceAccount(view: ServiceAccountView): Decision {
   const { namespace, defaultAccount, rootCa, clusterCaPem } = view;
   if (namespace.metadata?.deletionTimestamp !== undefined) return decide([]);

@@ -1,4 +1,4 @@
-/** ServiceCIDRs, and the IPAddresses that say which Service has which address (KEP-1880). */
+/** Reconciles ServiceCIDRs, and the IPAddresses that record each Service's cluster IP (KEP-1880). */
 import { setConditions } from "../../api/conditions.ts";
 import type { IPAddress, Service, ServiceCIDR } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
@@ -9,19 +9,19 @@ import { isIn, parseIp } from "../../base/ip.ts";
 import { type Action, byCreation, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
 
 const finalizer = "networking.k8s.io/service-cidr-finalizer";
-/** For every apiserver to hear of a deletion, and give out no more of the range (upstream waits 10 s). */
+/** The time for all apiservers to see a deletion and stop allocating from the range (upstream waits 10 s). */
 const deletionGraceMs = 2_000;
 
 export interface ServiceCidrView {
   readonly serviceCidr: Readonly<ServiceCIDR>;
   readonly all: readonly Readonly<ServiceCIDR>[];
-  /** That Services hold. */
+  /** The cluster IPs that Services use. */
   readonly addresses: readonly string[];
 }
 
-/** A range is ready until it is deleted, and then stays for as long as it is some address's only one. */
+/** Marks a range Ready, and blocks its deletion while it is the only range that covers an address in use. */
 export function reconcileServiceCidr({ serviceCidr, all, addresses }: ServiceCidrView, now: number): Decision {
-  function say(status: string, reason: string, message: string): Decision {
+  function setReady(status: string, reason: string, message: string): Decision {
     const before = serviceCidr.status?.conditions;
     const conditions = setConditions(before, [{ type: "Ready", status, reason, message }], now);
     const object = { ...serviceCidr, status: { conditions } };
@@ -30,11 +30,11 @@ export function reconcileServiceCidr({ serviceCidr, all, addresses }: ServiceCid
   const deletedAt = parseTime(serviceCidr.metadata?.deletionTimestamp ?? "");
   if (deletedAt === undefined) {
     const guard = setFinalizer(serviceCidrs, serviceCidr, finalizer, true);
-    return guard.length > 0 ? decide(guard) : say("True", "", "Kubernetes Service CIDR is ready");
+    return guard.length > 0 ? decide(guard) : setReady("True", "", "Kubernetes Service CIDR is ready");
   }
   const staying = all.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   if (addresses.some((address) => covers([serviceCidr], address) && !covers(staying, address))) {
-    return say(
+    return setReady(
       "False",
       "Terminating",
       "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR",
@@ -50,8 +50,9 @@ function covers(ranges: readonly Readonly<ServiceCIDR>[], address: string): bool
 }
 
 /**
- * The apiserver writes a Service and its IPAddress in one transaction, so they differ only after somebody has made or
- * deleted an IPAddress by hand. @param holders the Services whose cluster address it is
+ * Repairs a mismatch between Services and an IPAddress. Only manual edits cause one, because the apiserver writes both
+ * in one transaction.
+ * @param holders the Services with this cluster IP
  */
 export function repairAddress(
   address: string,

@@ -1,10 +1,10 @@
-/** The PersistentVolumeClaims of a StatefulSet's pods, and who owns them: what goes when the set or its pods go. */
+/** Builds the PersistentVolumeClaims of a StatefulSet's pods, and sets their owners by its retention policy. */
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../api/gen/types.ts";
 import type { OwnerReference } from "../../api/meta.ts";
 import { apiVersionOf, pods, type ResourceInfo, statefulSets } from "../../api/resources.ts";
 import { controllerReference } from "./claim.ts";
 
-/** `template-set-ordinal`: how a pod finds its data again, whoever made the claim. */
+/** Returns `template-set-ordinal`, the stable name by which a recreated pod finds its claim. */
 export function claimName(set: Readonly<StatefulSet>, template: Readonly<PersistentVolumeClaim>, ordinal: number) {
   return `${template.metadata?.name ?? ""}-${set.metadata?.name ?? ""}-${ordinal}`;
 }
@@ -21,7 +21,7 @@ export function isClaimOf(set: Readonly<StatefulSet>, name: string): boolean {
   });
 }
 
-/** The claim for a pod in the set's range, with the owner that the set's policy gives it. */
+/** Builds the claim for an ordinal in the set's range, with the owner that the retention policy requires. */
 export function newClaim(
   set: Readonly<StatefulSet>,
   template: Readonly<PersistentVolumeClaim>,
@@ -35,13 +35,15 @@ export function newClaim(
       name: claimName(set, template, ordinal),
       ...(namespace === undefined ? {} : { namespace }),
       labels: { ...metadata?.labels, ...set.spec?.selector.matchLabels },
-      ...(deletes(set).whenDeleted ? { ownerReferences: [controllerReference(statefulSets, set)] } : {}),
+      ...(retentionPolicyOf(set).whenDeleted ? { ownerReferences: [controllerReference(statefulSets, set)] } : {}),
     },
     ...(spec === undefined ? {} : { spec }),
   };
 }
 
-function deletes({ spec }: Readonly<StatefulSet>): { readonly whenDeleted: boolean; readonly whenScaled: boolean } {
+function retentionPolicyOf(
+  { spec }: Readonly<StatefulSet>,
+): { readonly whenDeleted: boolean; readonly whenScaled: boolean } {
   const policy = spec?.persistentVolumeClaimRetentionPolicy;
   return { whenDeleted: policy?.whenDeleted === "Delete", whenScaled: policy?.whenScaled === "Delete" };
 }
@@ -50,34 +52,34 @@ function deletes({ spec }: Readonly<StatefulSet>): { readonly whenDeleted: boole
 export interface ClaimOwners {
   readonly set: Readonly<StatefulSet>;
   readonly pod: Readonly<Pod>;
-  /** The pod's ordinal is outside the set's range: it is about to go. */
+  /** The pod's ordinal is outside the set's range, so the pod will be deleted. */
   readonly scaledDown: boolean;
 }
 
 export interface Ownership {
-  /** Owner references that the claim should have instead; undefined: leave them as they are. */
+  /** The new owner references, or undefined if no change is needed. */
   readonly owners: OwnerReference[] | undefined;
   /** Another controller owns the claim: the policy does not apply to it. */
   readonly conflict: boolean;
 }
 
 /**
- * Returns the owners that a claim should have under the set's policy. The set owns a claim that goes with the set, and
- * a pod that is scaled down owns one that goes with it; the garbage collector does the rest. A claim owned by an
- * earlier set or pod of the same name is left to the garbage collector.
+ * Returns the owners that a claim needs under the retention policy: the set for `whenDeleted: Delete`, or the
+ * scaled-down pod for `whenScaled: Delete`. The garbage collector does the deletion. A claim owned by an earlier set or
+ * pod of the same name is left unchanged.
  */
 export function ownershipOf(claim: Readonly<PersistentVolumeClaim>, { set, pod, scaledDown }: ClaimOwners): Ownership {
   const references = claim.metadata?.ownerReferences ?? [];
   const named = {
-    set: references.filter((each) => names(each, statefulSets, set)),
-    pod: references.filter((each) => names(each, pods, pod)),
+    set: references.filter((each) => refersTo(each, statefulSets, set)),
+    pod: references.filter((each) => refersTo(each, pods, pod)),
   };
-  const { whenDeleted, whenScaled } = deletes(set);
+  const { whenDeleted, whenScaled } = retentionPolicyOf(set);
   const isStale = named.set.some((each) => each.uid !== set.metadata?.uid) || isStaleFor(claim, pod);
-  const stranger = references.some((each) =>
+  const hasForeignController = references.some((each) =>
     each.controller === true && !named.set.includes(each) && !named.pod.includes(each)
   );
-  const conflict = (whenDeleted || whenScaled) && (isStale || stranger);
+  const conflict = (whenDeleted || whenScaled) && (isStale || hasForeignController);
   if (isStale) return { owners: undefined, conflict };
   const others = references.filter((each) => !named.set.includes(each) && !named.pod.includes(each));
   const wanted = conflict ? [] : [
@@ -90,23 +92,23 @@ export function ownershipOf(claim: Readonly<PersistentVolumeClaim>, { set, pod, 
   return { owners: same ? undefined : [...others, ...wanted], conflict };
 }
 
-/** The claim still belongs to an earlier pod of the same name, with which it is going. */
+/** Returns whether the claim is owned by an earlier pod of the same name, and so is about to be deleted. */
 function isStaleFor(claim: Readonly<PersistentVolumeClaim>, pod: Readonly<Pod>): boolean {
   return (claim.metadata?.ownerReferences ?? []).some((each) =>
-    names(each, pods, pod) && each.uid !== pod.metadata?.uid
+    refersTo(each, pods, pod) && each.uid !== pod.metadata?.uid
   );
 }
 
-/** A pod that is to be made needs its claims to itself, where claims go with their pods. */
+/** Returns whether a new pod must wait for its predecessor's claim to be garbage-collected. */
 export function awaitsDeletion(
   set: Readonly<StatefulSet>,
   claim: Readonly<PersistentVolumeClaim>,
   name: string,
 ): boolean {
-  return deletes(set).whenScaled && isStaleFor(claim, { metadata: { name } });
+  return retentionPolicyOf(set).whenScaled && isStaleFor(claim, { metadata: { name } });
 }
 
-function names(reference: OwnerReference, info: ResourceInfo, object: Readonly<Pod | StatefulSet>): boolean {
+function refersTo(reference: OwnerReference, info: ResourceInfo, object: Readonly<Pod | StatefulSet>): boolean {
   return reference.apiVersion === apiVersionOf(info) && reference.kind === info.kind &&
     reference.name === object.metadata?.name;
 }

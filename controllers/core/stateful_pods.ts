@@ -1,4 +1,4 @@
-/** A StatefulSet's pods: who they are, and what they are made of. */
+/** Builds a StatefulSet's pods and derives their identity from the ordinal. */
 import type { ControllerRevision, Pod, PodTemplateSpec, StatefulSet, Volume } from "../../api/gen/types.ts";
 import { statefulSets } from "../../api/resources.ts";
 import { podFromTemplate } from "./replica_pods.ts";
@@ -6,10 +6,10 @@ import { claimName } from "./stateful_claims.ts";
 
 export const podNameLabel = "statefulset.kubernetes.io/pod-name";
 const podIndexLabel = "apps.kubernetes.io/pod-index";
-/** Holds the name of the pod's ControllerRevision (a DaemonSet's pods have its hash there). */
+/** The label with the name of the pod's ControllerRevision. DaemonSets put the hash in it instead. */
 const revisionLabel = "controller-revision-hash";
 
-/** Larger ordinals are none: upstream reads 32 bits. */
+/** Larger ordinals are invalid, because upstream parses them as int32. */
 const ordinalMax = 2 ** 31 - 1;
 
 export function firstOrdinal({ spec }: Readonly<StatefulSet>): number {
@@ -20,14 +20,14 @@ export function replicasOf({ spec }: Readonly<StatefulSet>): number {
   return spec?.replicas ?? 1;
 }
 
-/** Whether the set as it is asked for now has this ordinal. */
+/** Returns whether the ordinal is in the set's desired range. */
 export function isInRange(set: Readonly<StatefulSet>, ordinal: number): boolean {
   return ordinal >= firstOrdinal(set) && ordinal < firstOrdinal(set) + replicasOf(set);
 }
 
 /**
- * Returns the ordinal in a pod's name, or undefined if the name is not one of this set's. `web-01` is not, though
- * upstream takes it for another `web-1`: each ordinal has one pod.
+ * Returns the ordinal in a pod's name, or undefined if the pod is not a member. Unlike upstream, it rejects `web-01`,
+ * so that each ordinal has only one pod.
  */
 export function ordinalIn(set: Readonly<StatefulSet>, name: string): number | undefined {
   const prefix = `${set.metadata?.name ?? ""}-`;
@@ -41,21 +41,21 @@ export function podName(set: Readonly<StatefulSet>, ordinal: number): string {
   return `${set.metadata?.name ?? ""}-${ordinal}`;
 }
 
-/** The name of the revision that a pod was made of. */
+/** Returns the name of the revision that a pod was created from. */
 export function revisionOf(pod: Readonly<Pod>): string {
   return pod.metadata?.labels?.[revisionLabel] ?? "";
 }
 
-/** The template that a revision holds; undefined when it holds none, and so brings nothing back. */
+/** Returns the pod template stored in a revision, or undefined if it has none. */
 export function templateOf({ data }: Readonly<ControllerRevision>): PodTemplateSpec | undefined {
-  // Only controllers write revisions, and the server keeps what they hold from being changed: see `templatePatch`.
+  // The cast is safe because controllers write this data with `templatePatch`, and it is immutable.
   const held = data as { readonly spec?: { readonly template?: PodTemplateSpec & { readonly $patch?: string } } };
   if (held?.spec?.template === undefined) return undefined;
   const { $patch: _, ...template } = held.spec.template;
   return template;
 }
 
-/** @param revision name of the revision that `template` is of */
+/** @param revision the name of the revision that `template` came from */
 export function statefulPod(
   set: Readonly<StatefulSet>,
   ordinal: number,
@@ -75,7 +75,7 @@ export function statefulPod(
       ...spec,
       ...(volumes.length === 0 ? {} : { volumes }),
       hostname: podName(set, ordinal),
-      // A headless Service of that name gives the pod a name of its own in DNS.
+      // A headless Service with this name gives the pod its own DNS name.
       ...(set.spec?.serviceName ? { subdomain: set.spec.serviceName } : {}),
     },
   };
@@ -85,7 +85,7 @@ function identityLabels(set: Readonly<StatefulSet>, ordinal: number): Record<str
   return { [podNameLabel]: podName(set, ordinal), [podIndexLabel]: String(ordinal) };
 }
 
-/** The claims' volumes, which take the place of others of their names, then the template's. */
+/** Returns the claim volumes, followed by the template's volumes that they do not override by name. */
 function volumesOf(set: Readonly<StatefulSet>, ordinal: number, others: readonly Volume[] = []): Volume[] {
   const own = (set.spec?.volumeClaimTemplates ?? []).map((template): Volume => ({
     name: template.metadata?.name ?? "",
@@ -95,8 +95,8 @@ function volumesOf(set: Readonly<StatefulSet>, ordinal: number, others: readonly
 }
 
 /**
- * Returns the parts of its identity and volumes that a pod lacks, as a merge patch; adopted pods may lack both. The
- * server refuses to change a pod's volumes. Upstream asks all the same, and its users see why in an Event.
+ * Returns a merge patch for the identity labels and volumes that an adopted pod may lack. The API server rejects volume
+ * changes, but they are sent anyway, as upstream does, so that users see the error in an Event.
  */
 export function missingIdentity(
   set: Readonly<StatefulSet>,

@@ -24,19 +24,19 @@ import { type StatefulState, stepsOf } from "./stateful_steps.ts";
 
 export interface StatefulSetView {
   readonly statefulSet: Readonly<StatefulSet>;
-  /** Pods of the namespace that it controls, and those that nothing controls. */
+  /** The namespace's pods that the StatefulSet controls or that have no controller. */
   readonly pods: readonly Readonly<Pod>[];
-  /** The same of ControllerRevisions. */
+  /** The namespace's ControllerRevisions that the StatefulSet controls or that have no controller. */
   readonly revisions: readonly Readonly<ControllerRevision>[];
-  /** Finds the revision of this name in the namespace, whoever owns it. */
+  /** Finds a revision in the namespace by name, regardless of its owner. */
   readonly revisionNamed: (name: string) => Readonly<ControllerRevision> | undefined;
   readonly claimNamed: (name: string) => Readonly<PersistentVolumeClaim> | undefined;
-  /** Pods that may be created at once. */
+  /** The maximum number of pods to create per sync. */
   readonly burst: number;
 }
 
 /**
- * Pods with names of their own, made in order and removed in reverse; their claims, their history, their rollout.
+ * Syncs a StatefulSet's pods, claims, revisions and rollout. Pods are created in order and deleted in reverse.
  * @param now ms since the epoch
  * @see kubernetes pkg/controller/statefulset
  */
@@ -49,7 +49,7 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Decisi
   const isMember = (pod: Readonly<Pod>) => ordinalOf(statefulSet, pod) !== undefined;
   const claimed = claim(owner, selector, pods, view.pods, isMember);
   const revisions = claimRevisions(owner, selector, view.revisions);
-  // Adoption changes what the next step sees; take that step first.
+  // Adopt first, because adoption changes the input of the following steps.
   const adoptions = [...revisions.actions, ...claimed.actions];
   if (adoptions.length > 0) return decide(adoptions);
 
@@ -78,8 +78,7 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Decisi
   if (metadata?.deletionTimestamp !== undefined) return decide(update);
   const actions = [
     ...history.actions,
-    // Steps change pods, not this object, so the status may be written beside them; but first, or a failure to create
-    // would keep it from being written.
+    // Write the status before creating pods, so that a failed creation does not block the update.
     ...update,
     ...stepsOf(state),
     ...withoutOldHistory(state, history),

@@ -16,19 +16,19 @@ import {
   templateOf,
 } from "./stateful_pods.ts";
 
-/** The state of a StatefulSet and its pods, as its steps see it. */
+/** The state of a StatefulSet and its pods during one sync. */
 export interface StatefulState {
   readonly set: Readonly<StatefulSet>;
   /** The set's pods by ordinal, in and outside its range, in ascending order. */
   readonly pods: ReadonlyMap<number, Readonly<Pod>>;
-  /** The revision of the pods below the partition, and that of the others. */
+  /** `current` is the revision for pods below the partition, and `update` for the others. */
   readonly current: Readonly<ControllerRevision>;
   readonly update: Readonly<ControllerRevision>;
   /** The claim of this name in the set's namespace. */
   readonly claimNamed: (name: string) => Readonly<PersistentVolumeClaim> | undefined;
-  /** Pods that may be created at once. */
+  /** The maximum number of pods to create per sync. */
   readonly burst: number;
-  /** ms since the epoch */
+  /** The current time in ms since the epoch. */
   readonly now: number;
 }
 
@@ -37,9 +37,9 @@ export function stepsOf(state: StatefulState): Action[] {
 }
 
 /**
- * One pod at a time: each waits until all before it are available. Scaling down begins when all that stay are, from the
- * top; replacing when nothing else is to do. A pod that never becomes ready therefore holds all of it up, as upstream:
- * whoever repairs the template also deletes the pod.
+ * Implements OrderedReady: each pod waits until its predecessors are available. Scale-down follows, highest ordinal
+ * first, and then the rolling update. As upstream, a pod that never becomes ready blocks all of this and must be
+ * deleted by hand after the template is fixed.
  */
 function inOrder(state: StatefulState): Action[] {
   const { set } = state;
@@ -47,52 +47,52 @@ function inOrder(state: StatefulState): Action[] {
   for (let ordinal = firstOrdinal(set); isInRange(set, ordinal); ordinal++) {
     const pod = state.pods.get(ordinal);
     if (pod === undefined) return [...actions, ...creation(state, ordinal)];
-    // A pod that has ended is replaced whatever its exit code, since an evicted one may look as if it had succeeded.
+    // Replace a terminated pod regardless of its phase, because an evicted pod may be reported as Succeeded.
     if (isPodTerminal(pod)) return [...actions, ...deletion(state, [pod])];
-    if (!isAvailable(state, pod)) return isPending(pod) ? [...actions, ...tendClaims(state, ordinal, pod)] : actions;
-    actions.push(...tend(state, ordinal, pod));
+    if (!isAvailable(state, pod)) return isPending(pod) ? [...actions, ...syncClaims(state, ordinal, pod)] : actions;
+    actions.push(...repairPod(state, ordinal, pod));
   }
   const condemned = condemnedOf(state);
-  for (const [ordinal, pod] of condemned) actions.push(...tendClaims(state, ordinal, pod));
+  for (const [ordinal, pod] of condemned) actions.push(...syncClaims(state, ordinal, pod));
   const last = condemned[0]?.[1];
   if (last === undefined) return [...actions, ...replacement(state)];
-  // Among several unavailable pods the first may go, when its turn comes.
-  const ailing = condemned.findLast(([, pod]) => !isAvailable(state, pod))?.[1];
-  const mayGo = isAvailable(state, last) || last === ailing;
+  // An unavailable pod may be deleted only if it is the lowest unavailable one outside the range.
+  const firstUnavailable = condemned.findLast(([, pod]) => !isAvailable(state, pod))?.[1];
+  const mayGo = isAvailable(state, last) || last === firstUnavailable;
   return mayGo ? [...actions, ...deletion(state, [last])] : actions;
 }
 
-/** All at once, except that pods are replaced one at a time. */
+/** Implements Parallel: creates and deletes pods concurrently, but still updates them one at a time. */
 function inParallel(state: StatefulState): Action[] {
   const { set, burst } = state;
-  const mended: Action[] = [];
+  const repairs: Action[] = [];
   const ended: Readonly<Pod>[] = [];
   const missing: number[] = [];
   for (let ordinal = firstOrdinal(set); isInRange(set, ordinal) && missing.length < burst; ordinal++) {
     const pod = state.pods.get(ordinal);
     if (pod === undefined) missing.push(ordinal);
     else if (isPodTerminal(pod)) ended.push(pod);
-    else mended.push(...tend(state, ordinal, pod));
+    else repairs.push(...repairPod(state, ordinal, pod));
   }
   const condemned = condemnedOf(state);
-  for (const [ordinal, pod] of condemned) mended.push(...tendClaims(state, ordinal, pod));
+  for (const [ordinal, pod] of condemned) repairs.push(...syncClaims(state, ordinal, pod));
   return [
-    ...mended,
-    // A pod that cannot be created, as under a quota, must not hold up the pods that have to go.
+    ...repairs,
+    // Delete first, so that a failed creation (for example by quota) does not block deletions.
     ...deletion(state, [...ended, ...condemned.map(([, pod]) => pod)]),
     ...creations(state, missing),
     ...replacement(state),
   ];
 }
 
-/** Pods outside the range, the last first. */
+/** Returns the pods outside the set's range, highest ordinal first. */
 function condemnedOf({ set, pods }: StatefulState): [number, Readonly<Pod>][] {
   return [...pods].filter(([ordinal]) => !isInRange(set, ordinal)).reverse();
 }
 
 /**
- * Deletes the last pod that is not of the update revision, from the partition on, when all after it are available again.
- * `maxUnavailable` is behind a gate that is off in 1.36: the server drops it.
+ * Deletes the highest outdated pod at or above the partition, once all higher pods are available. `maxUnavailable` is
+ * not supported: its feature gate is off in 1.36, so the server drops it.
  */
 function replacement(state: StatefulState): Action[] {
   const { set, update } = state;
@@ -117,7 +117,7 @@ function isAvailable({ set, now }: StatefulState, pod: Readonly<Pod>): boolean {
     isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now);
 }
 
-/** Claims that have none before come one by one with their pods; where one fails, no later one is tried. */
+/** Creates the pods whose claims are ready in one batch, and then the others one by one after their claims. */
 function creations(state: StatefulState, ordinals: readonly number[]): Action[] {
   const waiting: Action[] = [];
   const objects: Pod[] = [];
@@ -133,7 +133,7 @@ function creations(state: StatefulState, ordinals: readonly number[]): Action[] 
   return [...ready, ...waiting];
 }
 
-/** Makes a pod, its claims before it. */
+/** Creates a pod's missing claims and then the pod. */
 function creation(state: StatefulState, ordinal: number): Action[] {
   const { set } = state;
   const announce = eventsFor(statefulSets, set);
@@ -142,7 +142,7 @@ function creation(state: StatefulState, ordinal: number): Action[] {
   if (claims.some((each) => awaitsDeletion(set, each, name))) return [];
   const going = claims.filter((each) => each.metadata?.deletionTimestamp !== undefined)
     .map((each) => `pvc ${each.metadata?.name} is being deleted`);
-  const made = tendClaims(state, ordinal, { metadata: { name }, status: { phase: "Pending" } });
+  const made = syncClaims(state, ordinal, { metadata: { name }, status: { phase: "Pending" } });
   if (going.length > 0) {
     const error = going.length === 1 ? going.join() : `[${going.join(", ")}]`;
     const message = `Create Pod ${name} in StatefulSet ${set.metadata?.name} failed error: ${error}`;
@@ -151,7 +151,7 @@ function creation(state: StatefulState, ordinal: number): Action[] {
   return [...made, { kind: "create", info: pods, object: newPod(state, ordinal), ...podEvents(state, "Create") }];
 }
 
-/** Below the partition a pod comes back as it was. */
+/** Builds a pod. Below the partition it is recreated from the current revision, not the update revision. */
 function newPod({ set, current, update }: StatefulState, ordinal: number): Pod {
   const partition = set.spec?.updateStrategy?.rollingUpdate?.partition ?? 0;
   const revision = ordinal < firstOrdinal(set) + partition ? current : update;
@@ -164,13 +164,13 @@ function deletion(state: StatefulState, doomed: readonly Readonly<Pod>[]): Actio
   return objects.length === 0 ? [] : [{ kind: "delete", info: pods, objects, ...podEvents(state, "Delete") }];
 }
 
-/** Gives a pod what it lacks of its identity, and its claims their owners. */
-function tend(state: StatefulState, ordinal: number, pod: Readonly<Pod>): Action[] {
+/** Repairs a pod's identity and the owners of its claims. */
+function repairPod(state: StatefulState, ordinal: number, pod: Readonly<Pod>): Action[] {
   if (isDeleted(pod)) return [];
   const patch = missingIdentity(state.set, ordinal, pod);
-  const claims = tendClaims(state, ordinal, pod, isPending(pod) || patch?.["spec"] !== undefined);
+  const claims = syncClaims(state, ordinal, pod, isPending(pod) || patch?.["spec"] !== undefined);
   if (patch === undefined) {
-    // Upstream reports new owners of a pod's claims as an update of the pod.
+    // Upstream reports a change to the claims' owners as a pod update.
     const { done } = podEvents(state, "Update");
     const event = { ...done, message: done.message.replace("{name}", podName(state.set, ordinal)) };
     return claims.some(({ kind }) => kind === "patch") ? [...claims, { kind: "announce", event }] : claims;
@@ -178,8 +178,8 @@ function tend(state: StatefulState, ordinal: number, pod: Readonly<Pod>): Action
   return [...claims, { kind: "patch", info: pods, object: pod, patch, ...podEvents(state, "Update") }];
 }
 
-/** @param create whether to make missing claims: a pod that waits for them, or is to get them, needs it */
-function tendClaims(state: StatefulState, ordinal: number, pod: Readonly<Pod>, create = isPending(pod)): Action[] {
+/** @param create whether to create missing claims, as needed for a pod that is pending or lacks its volumes */
+function syncClaims(state: StatefulState, ordinal: number, pod: Readonly<Pod>, create = isPending(pod)): Action[] {
   const { set } = state;
   const announce = eventsFor(statefulSets, set);
   const scaledDown = !isInRange(set, ordinal);

@@ -1,4 +1,4 @@
-/** A world for tests of the StatefulSet's core: applies what it decides, and lets kubelets and others take random turns. */
+/** Test helpers that apply the StatefulSet reconciler's decisions and simulate kubelets and the garbage collector. */
 import type {
   ControllerRevision,
   PersistentVolumeClaim,
@@ -34,7 +34,7 @@ export class StatefulWorld {
   readonly pods = new Map<string, Pod>();
   readonly claims = new Map<string, PersistentVolumeClaim>();
   readonly revisions = new Map<string, ControllerRevision>();
-  /** `reason message` of what was announced. */
+  /** The recorded events, as `reason message`. */
   readonly events: string[] = [];
   /** Images whose pods never become ready. */
   readonly broken = new Set<string>();
@@ -67,7 +67,7 @@ export class StatefulWorld {
     }, this.now);
   }
 
-  /** Decides, and does what was decided. */
+  /** Runs the reconciler once and applies its actions. */
   reconcile(): Decision {
     const decision = this.decide();
     for (const action of decision.actions) this.#apply(action);
@@ -115,17 +115,17 @@ export class StatefulWorld {
     this.#storeOf(name).set(name, next);
   }
 
-  /** A pod that has finished goes at once. */
+  /** Deletes an object. A finished pod is removed immediately; other pods start terminating. */
   delete(name: string): void {
     this.revisions.delete(name);
     const pod = this.pods.get(name);
     if (pod === undefined) return;
-    if (!isPodActive(pod)) this.#gone(name);
+    if (!isPodActive(pod)) this.#removePod(name);
     else this.pods.set(name, { ...pod, metadata: { ...pod.metadata, deletionTimestamp: formatTime(this.now) } });
   }
 
-  /** The garbage collector takes what a pod owned. */
-  #gone(name: string): void {
+  /** Removes a pod and garbage-collects the claims that it owned. */
+  #removePod(name: string): void {
     const uid = this.pods.get(name)?.metadata?.uid;
     this.pods.delete(name);
     for (const [key, { metadata }] of this.claims) {
@@ -141,10 +141,10 @@ export class StatefulWorld {
     this.pods.set(name, { ...pod, status: { phase, conditions } });
   }
 
-  /** The next thing that happens to the pod, if anything does. */
+  /** Advances a pod by one lifecycle step, if it has one pending. */
   advance(name: string): void {
     const pod = this.pods.get(name);
-    if (pod?.metadata?.deletionTimestamp !== undefined) this.#gone(name);
+    if (pod?.metadata?.deletionTimestamp !== undefined) this.#removePod(name);
     else if (pod?.status?.phase === "Pending") this.setPhase(name, "Running");
   }
 
@@ -155,7 +155,7 @@ export class StatefulWorld {
     if (random.int(2) === 0) this.reconcile();
   }
 
-  /** Until nothing happens any more. */
+  /** Advances the pods and reconciles until a steady state is reached. */
   settle(): void {
     for (let i = 0; i < 500; i++) {
       this.now += 1_000;
@@ -167,7 +167,7 @@ export class StatefulWorld {
     throw new Error("does not settle");
   }
 
-  /** `web-0: v1`; a pod that is not ready ends in `?`, one in deletion is in brackets. */
+  /** Lists the pods as `web-0: v1`, with `?` appended if not ready and in parentheses if terminating. */
   show(): string[] {
     return [...this.pods].map(([name, pod]) => {
       const ready = pod.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;

@@ -24,7 +24,7 @@ export function enterPhase(migration: Readonly<Migration>, type: Phase, now: num
   return { kind: "updateStatus", info: storageVersionMigrations, object };
 }
 
-/** Says that every object is of the storage version, which allows the others to be removed from the definition. */
+/** Records that all objects use the storage version, so that other versions can be removed from the CRD. */
 export function forgetOldVersions(definition: Readonly<CustomResourceDefinition>): Action {
   const storedVersions = definition.spec.versions.filter(({ storage }) => storage).map(({ name }) => name);
   return {

@@ -1,15 +1,15 @@
 import type { Pod, Service } from "../../api/gen/types.ts";
 import { podCondition } from "../../api/pods.ts";
 
-/** When the change happened that a write of endpoints follows: proxies measure their latency from it. */
+/** The time of the change that triggered an endpoints update. Proxies measure their latency from it. */
 export const triggerTimeAnnotation = "endpoints.kubernetes.io/last-change-trigger-time";
 
 /** The state that is kept for a Service from one reconciliation to the next. */
 export interface Triggers {
   readonly serviceUid: string | undefined;
-  /** When each pod's readiness last changed, by name. The API's timestamps sort as text. */
+  /** The last readiness transition of each pod, by name. API timestamps sort correctly as strings. */
   readonly pods: ReadonlyMap<string, string>;
-  /** The earliest change since the reconciliation before; undefined when no change tells its time. */
+  /** The earliest change since the previous sync, or undefined if no change has a timestamp. */
   readonly time: string | undefined;
 }
 

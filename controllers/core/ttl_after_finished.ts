@@ -3,7 +3,7 @@ import { jobs } from "../../api/resources.ts";
 import { parseTime, type Rebase, unstepped } from "../../api/time.ts";
 import { decide, type Decision } from "./action.ts";
 
-/** Removes a Job, with what it made, `ttlSecondsAfterFinished` after its end. @param now ms since the epoch */
+/** Deletes a Job and its pods `ttlSecondsAfterFinished` after it finishes. @param now ms since the epoch */
 export function expireJob(job: Readonly<Job>, now: number, rebase: Rebase = unstepped): Decision {
   const ttlSeconds = job.spec?.ttlSecondsAfterFinished;
   if (ttlSeconds === undefined || job.metadata?.deletionTimestamp !== undefined) return decide([]);
@@ -14,7 +14,7 @@ export function expireJob(job: Readonly<Job>, now: number, rebase: Rebase = unst
   if (since === undefined) return decide([]);
   const left = rebase(since) + ttlSeconds * 1000 - now;
   if (left > 0) return decide([], left);
-  // Refused when the Job changed: somebody may just have asked for a longer life.
+  // Require the same resourceVersion, because the TTL may have just been extended.
   return decide([{
     kind: "delete",
     info: jobs,

@@ -2,18 +2,18 @@ import { formatTime, parseTime } from "../../api/time.ts";
 import type { HistogramCheckpoint } from "../../api/vertical_autoscalers.ts";
 
 export const dayMs = 86_400_000;
-/** Each bucket is so much wider than the one before; the last one begins beyond 100,000 times the first. */
+/** The ratio between adjacent bucket widths. The last bucket starts above 100,000 times the first one's width. */
 const growth = 1.05;
 const lastBucket = 175;
 const heaviestSaved = 10_000;
 /** A weight that subtraction and decay leave below this counts as zero. */
 const negligible = 1e-4;
 
-/** Samples that lose half of their weight in a day, in the buckets of upstream's recommender. Times are ms since the epoch. */
+/** A decaying histogram with a half-life of one day and upstream's bucket layout. Times are ms since the epoch. */
 export class UsageHistogram {
   readonly #firstWidth: number;
   readonly #weights = new Float64Array(lastBucket + 1);
-  /** A sample of this time counts as it is. Later ones count more, which spares going over the older ones. */
+  /** The time at which a sample has its nominal weight. Later samples weigh more, so older ones need no rescaling. */
   #reference: number;
 
   constructor(firstWidth: number, saved: Readonly<HistogramCheckpoint> = {}) {
@@ -25,9 +25,9 @@ export class UsageHistogram {
     this.#scale(Math.max(0, saved.totalWeight ?? 0) / Math.max(1, this.#total()));
   }
 
-  /** A negative weight takes a sample of that value and time back. */
+  /** Adds a sample. A negative weight removes an earlier sample with the same value and time. */
   add(value: number, weight: number, time: number): void {
-    // In both directions: a checkpoint may be dated in the future.
+    // Move the reference time in either direction, because a checkpoint may be dated in the future.
     if (Math.abs(time - this.#reference) > 2 * dayMs) {
       const reference = Math.floor(time / dayMs) * dayMs;
       this.#scale(Math.min(1, 2 ** ((this.#reference - reference) / dayMs)));
@@ -38,7 +38,7 @@ export class UsageHistogram {
     this.#set(bucket, (this.#weights[bucket] ?? 0) + weight * 2 ** ((time - this.#reference) / dayMs));
   }
 
-  /** The end of the bucket up to which lies that share of the weight; 0 without samples. */
+  /** Returns the upper bound of the bucket that contains the `share` quantile, or 0 without samples. */
   percentile(share: number): number {
     let left = share * this.#total();
     const bucket = this.#weights.findIndex((weight) => weight > 0 && (left -= weight) <= 0);

@@ -5,7 +5,7 @@ import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 
 /**
  * Derives a volume's phase from the state of its claim.
- * @param claim of the name in its `claimRef`; null: there is none, for certain
+ * @param claim the claim named by `claimRef`, or null if it is confirmed not to exist
  */
 export function reconcileVolume(
   volume: Readonly<PersistentVolume>,
@@ -16,10 +16,10 @@ export function reconcileVolume(
   const isMine = claim !== null && claim.metadata?.uid === claimRef.uid;
   if (!isMine) return release(volume);
   const { volumeName = "" } = claim.spec ?? {};
-  // The claim finishes the binding itself.
+  // The claim's sync will complete the binding.
   if (volumeName === "") return decide([]);
   if (volumeName === volume.metadata?.name) return decide(toPhase(volume, "Bound"));
-  // The claim has taken another volume.
+  // The claim is bound to a different volume.
   const { annotations } = volume.metadata ?? {};
   const isDisposable = volume.spec?.persistentVolumeReclaimPolicy === "Delete";
   if (annotations?.[bindingMarks.provisionedBy] !== undefined && isDisposable) return release(volume);

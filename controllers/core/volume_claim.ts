@@ -19,11 +19,11 @@ export interface ClaimView {
   readonly named: Readonly<PersistentVolume> | undefined;
   /** The volumes that are reserved for the claim, and the free ones of its class. */
   readonly candidates: readonly Readonly<PersistentVolume>[];
-  /** The claim's. */
+  /** The claim's StorageClass. */
   readonly storageClass: Readonly<StorageClass> | undefined;
-  /** For claims that say nothing of a class. */
+  /** The class for claims that specify none. */
   readonly defaultClass: string | undefined;
-  /** Where the scheduler will place the first pod of a claim that waited for it. */
+  /** The node that the scheduler selected for a WaitForFirstConsumer claim. */
   readonly selectedNode: Readonly<Node> | undefined;
   /** Names of pods that need the claim and have no node yet. */
   readonly waitingPods: readonly string[];
@@ -32,7 +32,7 @@ export interface ClaimView {
 }
 
 /**
- * Brings a claim and a volume together, or says what it waits for.
+ * Binds a claim to a volume, or records an event that explains the delay.
  * @see kubernetes pkg/controller/volume/persistentvolume/pv_controller.go
  */
 export function reconcileClaim(view: ClaimView): Decision {
@@ -63,7 +63,7 @@ export function reconcileClaim(view: ClaimView): Decision {
   return provision(view, className ?? "");
 }
 
-/** A volume that is kept for the claim, else the best of those with the fewest access modes: others may need the rest. */
+/** Prefers a volume reserved for the claim, then the best with the fewest access modes, which other claims may need. */
 function leastVersatile(
   claim: Readonly<PersistentVolumeClaim>,
   volumes: readonly Readonly<PersistentVolume>[],
@@ -93,7 +93,7 @@ function provision({ claim, storageClass, canProvision }: ClaimView, className: 
   return decide([...actions, { kind: "announce", event: announce("Normal", "ExternalProvisioning", message) }]);
 }
 
-/** Reconciles a claim that names its volume, and so takes no other. */
+/** Reconciles a claim that requests a specific volume by name. */
 function reconcileNamed({ claim, named }: ClaimView): Decision {
   if (named === undefined) return decide([]);
   const announce = eventsFor(persistentVolumeClaims, claim);
@@ -141,7 +141,7 @@ function awaitedExpansion({ claim, canProvision }: ClaimView): Action[] {
   return [{ kind: "announce", event: { ...event, source: "volume_expand" } }];
 }
 
-/** The volume first: from then on nobody else can have it. */
+/** Binds a volume and a claim. The volume is written first, so that no other claim can take it. */
 function bind(volume: Readonly<PersistentVolume>, claim: Readonly<PersistentVolumeClaim>): Action[] {
   const actions: Action[] = [];
   const { namespace, name, uid, resourceVersion } = claim.metadata ?? {};
@@ -159,7 +159,7 @@ function bind(volume: Readonly<PersistentVolume>, claim: Readonly<PersistentVolu
   }
   const { accessModes = [], capacity = {}, volumeAttributesClassName: attributes } = volume.spec ?? {};
   if (claim.status?.phase !== "Bound" || !equalJson(claim.status.accessModes, accessModes)) {
-    // From then on these two follow what the driver has done.
+    // Set these only on the first binding. Afterwards, resize and modify operations update them.
     const first = { capacity, ...(attributes ? { currentVolumeAttributesClassName: attributes } : {}) };
     actions.push(
       statusPatch(claim, { phase: "Bound", accessModes, ...(claim.status?.phase === "Bound" ? {} : first) }),
@@ -168,7 +168,7 @@ function bind(volume: Readonly<PersistentVolume>, claim: Readonly<PersistentVolu
   return actions;
 }
 
-/** After other writes to the same claim: its version is not what was decided on. */
+/** Patches the status without a resourceVersion precondition, because earlier actions may have updated the claim. */
 function statusPatch(object: Readonly<PersistentVolumeClaim>, status: Json): Action {
   return {
     kind: "patch",

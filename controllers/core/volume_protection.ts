@@ -9,22 +9,22 @@ import {
 } from "../../api/resources.ts";
 import { decide, type Decision, setFinalizer } from "./action.ts";
 
-/** A claim outlives its deletion for as long as a pod uses it. @param isUsed matters once it is deleted */
+/** Blocks the deletion of a claim while a pod uses it. @param isUsed only matters once the claim is being deleted */
 export function protectClaim(claim: Readonly<PersistentVolumeClaim>, isUsed: boolean): Decision {
   return protect(persistentVolumeClaims, claim, "kubernetes.io/pvc-protection", isUsed);
 }
 
-/** A volume outlives its deletion for as long as it is bound. */
+/** Blocks the deletion of a volume while it is bound. */
 export function protectVolume(volume: Readonly<PersistentVolume>): Decision {
   return protect(persistentVolumes, volume, "kubernetes.io/pv-protection", volume.status?.phase === "Bound");
 }
 
-/** A VolumeAttributesClass outlives its deletion for as long as a volume or a claim names it. */
+/** Blocks the deletion of a VolumeAttributesClass while a volume or a claim refers to it. */
 export function protectAttributesClass(object: Readonly<KubeObject>, isUsed: boolean): Decision {
   return protect(volumeAttributesClasses, object, "kubernetes.io/vac-protection", isUsed);
 }
 
-/** The classes that a volume or a claim has, wants, or is on its way to. */
+/** Returns the desired, current and in-progress VolumeAttributesClasses of a volume or a claim. */
 export function attributesClassesOf(object: Readonly<KubeObject>): string[] {
   return texts([
     dig(object, "spec", "volumeAttributesClassName"),
@@ -33,7 +33,7 @@ export function attributesClassesOf(object: Readonly<KubeObject>): string[] {
   ]);
 }
 
-/** Admission gives new ones their finalizer; older ones may lack it. */
+/** Adds the finalizer to older objects, which admission missed, and removes it from deleted, unused ones. */
 function protect(info: ResourceInfo, object: Readonly<KubeObject>, finalizer: string, isUsed: boolean): Decision {
   const lives = object.metadata?.deletionTimestamp === undefined;
   return decide(!lives && isUsed ? [] : setFinalizer(info, object, finalizer, lives));

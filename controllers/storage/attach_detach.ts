@@ -17,13 +17,13 @@ import type { Controller, ReconcileContext } from "../runner.ts";
 import { enqueuer, type Storage } from "./context.ts";
 
 /**
- * Keeps a VolumeAttachment for each CSI volume and node where a pod needs it. A key is a volume's unique name, which
- * several PersistentVolumes may share; or the name of a PersistentVolume that is gone and has left attachments.
+ * Maintains a VolumeAttachment for each CSI volume and node on which a pod needs it. A key is a volume's unique name,
+ * which PersistentVolumes may share, or the name of a deleted PersistentVolume that still has attachments.
  */
 export function attachDetachController({ informers, client }: Storage): Controller {
   const { persistentVolumes: volumes, persistentVolumeClaims: claims, volumeAttachments: attachments } = informers;
   const { nodes, pods, csiDrivers } = informers;
-  /** The time since each volume has been unwanted, by key and node. A new leader begins the wait anew. */
+  /** When each volume stopped being needed, by key and node. A new leader restarts the wait. */
   const unwantedSince = new Map<string, Map<string, number>>();
   const ofClaim = (key: string) => volumes.byIndex(index.claimed, key).flatMap(uniqueNamesOf);
   const ofPod = (pod: Readonly<Pod>) => claimKeysOf(pod).flatMap(ofClaim);
@@ -75,7 +75,7 @@ export function attachDetachController({ informers, client }: Storage): Controll
     });
   }
 
-  /** Attachments with other names than ours are somebody's own. */
+  /** Deletes the unattached VolumeAttachments of a deleted volume. Those not named in our format belong to others. */
   async function removeStrays(volumeName: string, context: ReconcileContext): Promise<void> {
     const objects = attachments.byIndex(storageIndex.volume, volumeName)
       .filter((each) => /^csi-[0-9a-f]{64}$/.test(keyOf(each)) && !isDeleted(each) && each.status?.attached !== true);

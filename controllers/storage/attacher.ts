@@ -14,15 +14,15 @@ import { patchStatus } from "../core/storage/objects.ts";
 import type { Controller } from "../runner.ts";
 import { attempt, enqueuer, type Storage } from "./context.ts";
 
-/** Kept on the attachment, because the node may be gone when it is detached. */
+/** The node ID is stored on the attachment, because the node may be deleted before the detach. */
 const nodeIdMark = "csi.alpha.kubernetes.io/node-id";
 
-/** On attachments that the driver may have heard of, and on their volumes. The sidecar calls it the same. */
+/** Returns the finalizer, named as by external-attacher, for attachments sent to the driver and for their volumes. */
 function finalizerOf(driver: string): string {
   return `external-attacher/${driver.replace(/[^a-zA-Z0-9-]/g, "-")}`;
 }
 
-/** Has drivers carry out VolumeAttachments. A key is a PersistentVolume: a driver gets one call at a time for each. */
+/** Calls drivers to attach and detach volumes. Keys are PersistentVolumes, so calls for one volume are serialized. */
 export function attacher(storage: Storage): Controller {
   const { persistentVolumes: volumes, volumeAttachments: attachments, csiDrivers, csiNodes } = storage.informers;
   const ofVolume = (volume: Readonly<PersistentVolume>) => volume.spec?.csi === undefined ? [] : [keyOf(volume)];
@@ -46,7 +46,7 @@ export function attacher(storage: Storage): Controller {
         const actions = setFinalizer(persistentVolumes, volume, finalizerOf(driver), all.length > 0);
         if (actions.length > 0) return await context.execute(decide(actions));
       }
-      // One node that fails must not keep the others waiting.
+      // A failure on one node must not block the other attachments.
       const failures: unknown[] = [];
       for (const attachment of all) {
         const [work, field] = isDeleted(attachment) ? [detach, "detachError"] : [attach, "attachError"];
@@ -102,7 +102,7 @@ async function detach(
   const finalizer = finalizerOf(attachment.spec.attacher);
   if (!hasFinalizer(attachment, finalizer)) return [];
   const node_id = attachment.metadata?.annotations?.[nodeIdMark];
-  // To a driver, no node means every node.
+  // A driver would treat an empty node ID as all nodes.
   if (!node_id) throw new Error(`the annotation ${nodeIdMark} is missing`);
   const driver = await drivers.open(attachment.spec.attacher);
   const secrets = await readSecret(client, spec?.csi?.controllerPublishSecretRef);

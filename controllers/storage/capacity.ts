@@ -14,7 +14,7 @@ import { attempt, enqueuer, type Storage } from "./context.ts";
 
 const managedBy = "csi.storage.k8s.io/managed-by";
 
-/** Tells the scheduler how much capacity a class has in each topology segment. The class owns those objects, so they go with it. */
+/** Publishes a class's CSIStorageCapacity per topology segment for the scheduler. The class owns those objects. */
 export function capacityPublisher(storage: Storage): Controller {
   const { storageClasses, csiStorageCapacities, csiDrivers, csiNodes, persistentVolumes } = storage.informers;
   const keys = () => storageClasses.list().map(keyOf);

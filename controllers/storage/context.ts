@@ -17,15 +17,15 @@ export interface Storage extends SnapshotKinds {
   readonly runsOnFirst: boolean;
 }
 
-const wording: ReadonlySet<string> = new Set(["message", "time", "resourceVersion"]);
+const volatileFields: ReadonlySet<string> = new Set(["message", "time", "resourceVersion"]);
 
-function substance(object: Readonly<KubeObject>): string {
-  return JSON.stringify(object, (key, value) => wording.has(key) ? undefined : value);
+function stableJson(object: Readonly<KubeObject>): string {
+  return JSON.stringify(object, (key, value) => volatileFields.has(key) ? undefined : value);
 }
 
 /**
- * Makes `wake(informer, keysOf)`, which asks for those keys whenever an object changes. That a failure was recorded once
- * more is no change: the driver would be called again at once, with no back-off.
+ * Returns `wake(informer, keysOf)`, which enqueues an object's keys when it changes. Changes to only messages and times
+ * are ignored, or recording a failure would retry the driver without back-off.
  */
 export function enqueuer(enqueue: Enqueue) {
   return <T extends KubeObject>(
@@ -38,13 +38,13 @@ export function enqueuer(enqueue: Enqueue) {
       deleted: changed,
       updated(old, next) {
         const keys = [...keysOf(old), ...keysOf(next)];
-        if (keys.length > 0 && substance(old) !== substance(next)) keys.forEach((key) => enqueue(key));
+        if (keys.length > 0 && stableJson(old) !== stableJson(next)) keys.forEach((key) => enqueue(key));
       },
     });
   };
 }
 
-/** Calls a driver and writes down what came of it. After a failure the key is tried again, with growing pauses. */
+/** Calls a driver and executes the resulting actions. After a failure the key is retried with back-off. */
 export async function attempt(
   context: ReconcileContext,
   work: () => Promise<readonly Action[]>,

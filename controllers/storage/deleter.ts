@@ -12,12 +12,12 @@ import { lookUp } from "../look_up.ts";
 import type { Controller } from "../runner.ts";
 import { attempt, enqueuer, type Storage } from "./context.ts";
 
-/** Removes the data of released volumes whose policy is Delete, whichever of volume and claim was deleted first. */
+/** Deletes the data of released volumes with the Delete policy, whether the volume or the claim was deleted first. */
 export function volumeDeleter({ informers, client, drivers }: Storage): Controller {
   const { persistentVolumes: volumes, volumeAttachments: attachments } = informers;
   const keys = () => volumes.list().map(keyOf);
 
-  /** Asked of the API: somebody may just have changed the policy, or given the volume to another claim. */
+  /** Checks against the live API, because the policy may just have changed or the volume been rebound. */
   async function isStillReleased({ metadata, spec }: Readonly<PersistentVolume>): Promise<boolean> {
     const { name = "", namespace, uid } = spec?.claimRef ?? {};
     if ((await lookUp(client, persistentVolumeClaims, name, namespace))?.metadata?.uid === uid) {

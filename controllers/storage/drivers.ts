@@ -6,13 +6,13 @@ import { controllerAbility, type Csi, type CsiConnection, pluginAbility } from "
 
 export type ConnectCsi = (socket: string, onLost: () => void) => CsiConnection;
 
-/** The controller service of a driver that has said who it is. */
+/** The CSI controller service of a driver whose identity has been verified. */
 export interface Driver extends Csi {
   readonly can: (ability: keyof typeof controllerAbility) => boolean;
   readonly hasTopology: boolean;
 }
 
-/** The drivers that this process calls: the local one, and those whose CSIDriver names a socket. Others have sidecars. */
+/** The drivers that this process calls: the local one and those whose CSIDriver names a socket. Others use sidecars. */
 export class Drivers {
   readonly #objects: Informer<CSIDriver>;
   readonly #local: CsiConnection | undefined;
@@ -32,11 +32,11 @@ export class Drivers {
     return this.#connect !== undefined && socketOf(this.#objects.get(name ?? "")) !== undefined;
   }
 
-  /** @throws Error in words for the user */
+  /** @throws Error with a user-facing message */
   async open(name: string): Promise<Driver> {
     const known = this.#opened.get(name);
     if (known !== undefined) return await known.driver;
-    // The next listener at that socket may be another version, or another program.
+    // Drop the driver on disconnect, because a different version or program may listen on the socket next.
     const forget = () => void (this.#opened.get(name)?.connection === connection && this.#forget(name));
     const socket = socketOf(this.#objects.get(name)) ?? "";
     const connection: CsiConnection | undefined = name === localProvisioner
@@ -53,7 +53,7 @@ export class Drivers {
     return await driver;
   }
 
-  /** Ends the calls under way. */
+  /** Closes all connections, which aborts in-flight calls. */
   close(): void {
     for (const name of [...this.#opened.keys()]) this.#forget(name);
   }
@@ -69,7 +69,7 @@ function socketOf(driver: Readonly<CSIDriver> | undefined): string | undefined {
   return driver?.metadata?.annotations?.[csiMarks.controllerSocket]?.replace(/^unix:\/\//, "");
 }
 
-/** Before any secret is sent there. */
+/** Verifies the driver's name and reads its capabilities, before any secret is sent to it. */
 async function identify(name: string, { call }: Csi): Promise<Driver> {
   const info = await call("GetPluginInfo", {});
   if (info.name !== name) throw new Error(`the driver at the socket of CSIDriver ${name} is called "${info.name}"`);

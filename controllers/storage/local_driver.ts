@@ -12,13 +12,13 @@ export interface LocalDisks {
   readonly volumesOf?: ((node: Readonly<Node>, nodes: readonly Readonly<Node>[]) => LocalVolumes) | undefined;
 }
 
-/** The default class as a CSI controller service, so that one set of controllers serves it and every other driver. */
+/** Implements the default class as a CSI controller service, so that the same controllers handle every driver. */
 export function localDriver(
   { localVolumes, volumesOf }: LocalDisks,
   nodes: () => readonly Readonly<Node>[],
 ): CsiHandlers {
   const isHere = (machine: string) => machine === "" && localVolumes !== undefined;
-  /** A machine's data have left the cluster with it, so there is nothing to delete. */
+  /** A removed machine's data left the cluster with it, so there is nothing to delete. */
   const isGone = (machine: string) => !isHere(machine) && hasLeft(machine, nodes());
 
   function volumesOn(machine: string): LocalVolumes {
@@ -59,7 +59,9 @@ export function localDriver(
       const path =
         await (origin === undefined
           ? volumesOn(machine).make(name)
-          : copiesOn(machine)[source?.snapshot ? "restore" : "clone"]({ from: origin.name, to: name })).catch(giveUp);
+          : copiesOn(machine)[source?.snapshot ? "restore" : "clone"]({ from: origin.name, to: name })).catch(
+            throwAsFinal,
+          );
       const volume_id = formatHandle({ name, machine });
       return { volume: { volume_id, volume_context: toPairs({ path }), content_source: source } };
     },
@@ -68,11 +70,11 @@ export function localDriver(
       if (!isGone(machine)) await volumesOn(machine).remove(name);
       return {};
     },
-    // A directory has the capacity of its disk: a larger one is a larger number.
+    // A directory can use its whole disk, so expansion only changes the reported size.
     ControllerExpandVolume: async ({ capacity_range }) => ({ capacity_bytes: capacity_range?.required_bytes }),
     async CreateSnapshot({ source_volume_id, name }) {
       const { name: from, machine } = parseHandle(source_volume_id);
-      await copiesOn(machine).save({ from, to: name }).catch(giveUp);
+      await copiesOn(machine).save({ from, to: name }).catch(throwAsFinal);
       return await findSnapshot(formatHandle({ name, machine }));
     },
     ListSnapshots: async ({ snapshot_id }) => ({ entries: [await findSnapshot(snapshot_id)] }),
@@ -84,8 +86,10 @@ export function localDriver(
   };
 }
 
-/** Nothing goes on in the background after a failure here, and the code says so. Only a lost response has its own. */
-function giveUp(error: unknown): never {
+/**
+ * Rethrows an error as Internal, a final code, since no work continues in the background. gRPC errors keep their code.
+ */
+function throwAsFinal(error: unknown): never {
   if (error instanceof GrpcError) throw error;
   throw new GrpcError(grpcCode.internal, describeFailure(error), { cause: error });
 }

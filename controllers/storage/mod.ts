@@ -1,4 +1,4 @@
-/** The controllers between claims and drivers (docs/adr/0049-storage-drivers.md). */
+/** The controllers that connect claims to storage drivers (docs/adr/0049-storage-drivers.md). */
 import type { RestClient } from "../../client/mod.ts";
 import { csiInProcess } from "../../platform/csi/mod.ts";
 import type { Informers } from "../informers.ts";
@@ -15,9 +15,9 @@ import { followSnapshotKinds } from "./snapshot_kinds.ts";
 import { snapshotController, sourceProtection } from "./snapshots.ts";
 import { snapshotter } from "./snapshotter.ts";
 
-/** Without any disks, the claims of classes with our provisioner wait for somebody else's. */
+/** If no disks are configured, claims for the built-in provisioner wait for an external one. */
 export interface StorageConfig extends LocalDisks {
-  /** Reaches the socket that a CSIDriver names; absent: every driver needs its sidecars. */
+  /** Connects to the socket that a CSIDriver names. If it is unset, every driver needs its sidecars. */
   readonly connectCsi?: ConnectCsi;
 }
 

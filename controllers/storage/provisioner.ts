@@ -22,8 +22,8 @@ import type { Driver } from "./drivers.ts";
 type Claim = Readonly<PersistentVolumeClaim>;
 
 /**
- * Has volumes made for the claims that the binder found none for. A claim is held while its driver works, and an order
- * is seen through even when the claim is deleted meanwhile: otherwise nobody would know of the volume.
+ * Provisions volumes for claims that the binder could not match. A finalizer holds the claim during the driver call,
+ * which is completed even if the claim is deleted, so that no volume leaks.
  */
 export function provisioner(storage: Storage): Controller {
   const { persistentVolumeClaims: claims, persistentVolumes: volumes, storageClasses, ...others } = storage.informers;
@@ -57,9 +57,9 @@ export function provisioner(storage: Storage): Controller {
       await attempt(context, () => provision(storage, claim), (message, error) => {
         const text = `failed to provision volume with StorageClass "${classOf(claim)}": ${message}`;
         const event = eventAction(claimsInfo, claim, "Warning", "ProvisioningFailed", text);
-        // Without its Secret, which may have gone with the namespace, the order can never be repeated.
+        // NotFound means that the Secret is gone, perhaps with the namespace, so the call can never be repeated.
         if ((isFinal(error) || isNotFound(error)) && isUnwanted(claim)) return hold(claim, false);
-        // The scheduler takes that as a request for another node.
+        // Removing the selected node makes the scheduler pick another.
         const isFull = hasNode && hasCode(error, "resourceExhausted");
         return isFull ? [event, annotate(claimsInfo, claim, { [bindingMarks.selectedNode]: null })] : [event];
       });
@@ -104,7 +104,7 @@ async function provision(storage: Storage, claim: Claim): Promise<Action[]> {
     if (isUnwanted(claim)) return hold(claim, false);
     throw new Error(order);
   }
-  // An empty directory is not worth two more writes.
+  // Skip the finalizer for an empty local directory, which is not worth two extra writes.
   const isCheap = order.driver === localProvisioner && source === undefined;
   if (!isCheap && !hasFinalizer(claim, finalizers.provisioning)) return hold(claim, true);
   if (source?.kind === "claim" && !hasFinalizer(persistentVolumeClaims.get(source.key) ?? {}, finalizers.source)) {
@@ -156,7 +156,7 @@ async function create(client: RestClient, driver: Driver, order: VolumeOrder): P
   });
   if (!volume?.volume_id) throw new GrpcError(grpcCode.internal, "the driver's answer names no volume");
   const isSmall = volume.capacity_bytes !== 0 && volume.capacity_bytes < order.bytes;
-  // An empty volume in place of a copy would look like lost data.
+  // Reject a volume that is too small, or that ignored its source and would look like lost data.
   if (isSmall || (order.origin !== undefined && volume.content_source === undefined)) {
     await driver.call("DeleteVolume", { volume_id: volume.volume_id, secrets });
     const small = `created volume capacity ${volume.capacity_bytes} less than requested capacity ${order.bytes}`;

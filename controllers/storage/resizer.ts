@@ -19,14 +19,14 @@ import {
 import type { Controller, ReconcileContext } from "../runner.ts";
 import { attempt, enqueuer, type Storage } from "./context.ts";
 
-/** Has a volume grown when its claim asks for more. */
+/** Expands a volume when its claim requests more storage. */
 export function resizer(storage: Storage): Controller {
   return forBoundClaims("volume-resizer", storage, async (view, source, context) => {
     const next = nextResize(view);
     if (Array.isArray(next)) return await context.execute(decide(next));
     await attempt(context, async () => {
       const driver = await storage.drivers.open(source.driver);
-      // Some drivers do all of it on the node.
+      // Some drivers expand volumes only on the node.
       if (!driver.can("expand")) return resized(view, next, true);
       const answer = await driver.call("ControllerExpandVolume", {
         volume_id: source.volumeHandle,
@@ -41,7 +41,7 @@ export function resizer(storage: Storage): Controller {
   });
 }
 
-/** Gives a volume the parameters of the VolumeAttributesClass that its claim names. */
+/** Applies the parameters of a claim's VolumeAttributesClass to its volume. */
 export function modifier(storage: Storage): Controller {
   return forBoundClaims("volume-modifier", storage, async (view, source, context) => {
     const name = view.claim.spec?.volumeAttributesClassName ?? "";

@@ -13,16 +13,18 @@ import {
 import type { Informer, InformerHandlers } from "../../client/mod.ts";
 import type { Informers } from "../informers.ts";
 
-/** The objects of a kind that comes and goes with its definition; none while it is not defined. */
+/** An informer for a kind whose CRD may not exist. It is empty while the CRD is absent. */
 export type Defined<T extends KubeObject> = Pick<Informer<T>, "get" | "list" | "byIndex" | "subscribe" | "hasSynced">;
 
 export interface SnapshotKinds {
   readonly snapshots: Defined<VolumeSnapshot>;
   readonly contents: Defined<VolumeSnapshotContent>;
   readonly snapshotClasses: Defined<VolumeSnapshotClass>;
-  /** @throws while one of them is being listed: absence means nothing yet */
+  /** @throws while an informer has not synced, because a missing object proves nothing until then */
   requireListed(): void;
-  /** Whether the definitions are the add-on's. Whoever brings their own brings a snapshot controller too. */
+  /**
+   * Returns whether the CRDs come from our add-on. CRDs installed separately come with their own snapshot controller.
+   */
   ownsSnapshots(): boolean;
 }
 
@@ -44,7 +46,7 @@ export function followSnapshotKinds(informers: Informers): SnapshotKinds {
   };
 }
 
-/** @param needed fields of the spec: somebody's own definition may let objects in without them, which are passed over */
+/** @param needed required spec fields. Objects without them, which a third-party CRD may admit, are ignored. */
 function follow<T extends KubeObject>(informers: Informers, { type }: ResourceInfo, needed: string[]): Defined<T> {
   let current: Informer<KubeObject> | undefined;
   const subscribers: InformerHandlers<T>[] = [];

@@ -20,13 +20,13 @@ function claimOf({ metadata, spec }: Readonly<VolumeSnapshot>): string {
   return `${metadata?.namespace}/${spec.source.persistentVolumeClaimName ?? ""}`;
 }
 
-/** The work of upstream's snapshot-controller, for every driver. */
+/** Implements upstream's snapshot-controller for all drivers. */
 export function snapshotController(storage: Storage): Controller {
   const { informers, snapshots, contents, snapshotClasses, drivers } = storage;
   const { persistentVolumeClaims: claims, persistentVolumes: volumes } = informers;
   const keys = () => snapshots.list().map(keyOf);
   const madeFrom = (source: string) => snapshots.byIndex(storageIndex.source, source).map(keyOf);
-  // A sidecar does not show when it begins.
+  // A sidecar does not signal when it starts provisioning, so assume that it has.
   const isBeingFilled = (claim: Readonly<PersistentVolumeClaim>) =>
     drivers.serves(provisionerOf(claim)) ? hasFinalizer(claim, finalizers.provisioning) : provisionerOf(claim) !== "";
   return {
@@ -36,7 +36,7 @@ export function snapshotController(storage: Storage): Controller {
       const wake = enqueuer(enqueue);
       wake(snapshots, (snapshot) => [keyOf(snapshot)]);
       wake(contents, (content) => [ownerOf(content), ...madeFrom(`content ${keyOf(content)}`)]);
-      // A snapshot shows its content's latest failure.
+      // Requeue on every update, because a snapshot mirrors its content's latest error.
       contents.subscribe({ updated: (content) => enqueue(ownerOf(content)) });
       wake(claims, (claim) => [...madeFrom(`claim ${keyOf(claim)}`), ...sourceKey(claim, "snapshot")]);
       wake(volumes, (volume) => claimKeyOf(volume).flatMap((key) => madeFrom(`claim ${key}`)));
@@ -48,7 +48,7 @@ export function snapshotController(storage: Storage): Controller {
       if (snapshot === undefined || !storage.ownsSnapshots()) return;
       storage.requireListed();
       const content = contents.get(contentNameOf(snapshot));
-      // A restore may have begun a moment ago.
+      // Catch up, because a restore may have just started.
       if (isDeleted(snapshot) && claims.byIndex(storageIndex.source, `snapshot ${key}`).length > 0) {
         await catchUp(storage.client, [claims]);
       }
@@ -70,7 +70,7 @@ function ownerOf({ spec: { volumeSnapshotRef } }: Readonly<VolumeSnapshotContent
   return `${volumeSnapshotRef.namespace}/${volumeSnapshotRef.name}`;
 }
 
-/** Keeps a claim while a clone or a snapshot is made of it. Neither begins before the claim is held. */
+/** Adds a finalizer to a claim while it is being cloned or snapshotted. Both operations wait for that finalizer. */
 export function sourceProtection(storage: Storage): Controller {
   const { informers: { persistentVolumeClaims: claims }, snapshots } = storage;
   const isBeingTaken = (snapshot: Readonly<VolumeSnapshot>) =>

@@ -15,7 +15,7 @@ import type { Driver } from "./drivers.ts";
 
 type Content = Readonly<VolumeSnapshotContent>;
 
-/** Has drivers take, find and delete the snapshots that VolumeSnapshotContents stand for. */
+/** Calls drivers to create, look up and delete the snapshots behind VolumeSnapshotContents. */
 export function snapshotter(storage: Storage): Controller {
   const { contents, drivers } = storage;
   const keys = () => contents.list().map(keyOf);
@@ -54,7 +54,7 @@ export function snapshotter(storage: Storage): Controller {
           ];
         },
       );
-      // A driver does not say when an upload has ended.
+      // Poll, because drivers do not notify when a snapshot becomes ready.
       await context.execute(decide([], limits.snapshotPollMs));
     },
   };
@@ -90,7 +90,7 @@ async function look(
 ): Promise<Action[]> {
   const { source: { snapshotHandle: snapshot_id = "" }, volumeSnapshotClassName = "", volumeSnapshotRef } =
     content.spec;
-  // Nobody can be asked, so the administrator is believed.
+  // The driver cannot list snapshots, so trust the administrator's handle.
   if (!driver.can("listSnapshots")) return record(content, { snapshot_id, ready_to_use: true }, now);
   const parameters = snapshotClasses.get(volumeSnapshotClassName)?.parameters ?? {};
   const secret = secretOf(parameters, "snapshotter-list", snapshotTokens(keyOf(content), volumeSnapshotRef));
@@ -118,7 +118,7 @@ function record(
     snapshotHandle: found.snapshot_id,
     readyToUse: found.ready_to_use,
     restoreSize: found.size_bytes,
-    // Whole seconds, which a double holds exactly in nanoseconds.
+    // Use whole seconds, which a double represents exactly in nanoseconds.
     creationTime: content.status?.creationTime ?? (found.creation_time?.seconds || Math.floor(now / 1000)) * 1e9,
     error: null,
   })];

@@ -15,7 +15,7 @@ export interface VolumeOnNode {
   readonly attachment: Readonly<VolumeAttachment> | undefined;
   /** The pods that need the volume on that node. */
   readonly pods: readonly Readonly<Pod>[];
-  /** For how long none has. */
+  /** How long no pod on the node has needed the volume. */
   readonly unwantedMs: number;
 }
 
@@ -30,10 +30,10 @@ export function isManaged(node: Readonly<Node> | undefined): boolean {
 }
 
 /**
- * Has a volume attached where pods need it, and detached elsewhere.
+ * Attaches a volume to the nodes whose pods need it, and detaches it from others.
  *
- * A kubelet mounts only after one version of its Node has shown the volume both in use and attached. Detaching begins by
- * taking it out of `volumesAttached` in a version that does not show it in use. So the two cannot cross.
+ * A kubelet mounts only after one version of its Node lists the volume as both in use and attached. A detach first
+ * removes it from `volumesAttached` in a version that does not list it as in use, so the two cannot race.
  */
 export function reconcileAttachments(view: AttachView): Decision {
   const { volume, sites } = view;
@@ -48,12 +48,14 @@ export function reconcileAttachments(view: AttachView): Decision {
     else {
       const waitMs = waitBeforeDetach(view, site);
       if (waitMs <= 0) {
-        // Written even where it seems to change nothing: the write proves that this is the newest Node.
+        // Patch the Node even if nothing changes, because its precondition proves that the cached Node is current.
         actions.push(...list(view, site, false), { kind: "delete", info: volumeAttachments, objects: [attachment] });
       } else if (waitMs < Infinity) requeueAfterMs = sooner(requeueAfterMs, waitMs);
     }
     if (attachment !== undefined || site.pods.length === 0 || volume === undefined) continue;
-    actions.push(...isShared || holder === undefined ? [attach(volume, site)] : refuse(volume, site, holder));
+    actions.push(
+      ...isShared || holder === undefined ? [attach(volume, site)] : multiAttachEvents(volume, site, holder),
+    );
     holder ??= site;
   }
   return decide(actions, requeueAfterMs);
@@ -67,9 +69,9 @@ function attach({ metadata, spec }: Readonly<PersistentVolume>, { attachmentName
   return { kind: "create", info: volumeAttachments, object };
 }
 
-function refuse(volume: Readonly<PersistentVolume>, site: VolumeOnNode, holder: VolumeOnNode): Action[] {
+function multiAttachEvents(volume: Readonly<PersistentVolume>, site: VolumeOnNode, holder: VolumeOnNode): Action[] {
   return site.pods.map((pod) => {
-    // Names of other namespaces are not this pod's owner's to read.
+    // Do not reveal the names of pods in other namespaces.
     const users = holder.pods.filter(({ metadata }) => metadata?.namespace === pod.metadata?.namespace);
     const why = users.length === 0
       ? "exclusively attached to one node and can't be attached to another"
@@ -93,8 +95,8 @@ function follow(view: AttachView, site: VolumeOnNode, { status }: Readonly<Volum
 }
 
 /**
- * Returns how long to wait before a detach. A mounted volume is taken from a kubelet only if that is known, or has long
- * seemed, to be dead.
+ * Returns the delay before detaching. A mounted volume is detached only if its node is out of service or has timed out
+ * while not ready.
  */
 function waitBeforeDetach({ uniqueName }: AttachView, { node, unwantedMs }: VolumeOnNode): number {
   if (node?.status?.volumesInUse?.includes(uniqueName) !== true) return 0;

@@ -1,4 +1,4 @@
-/** Whether a claim may be filled from what it names. A string says why not. */
+/** Validates a claim's data source. A string result is the error message. */
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import { hasFinalizer, isDeleted } from "../../../api/meta.ts";
 import { parseInteger } from "../../../api/quantity.ts";
@@ -40,7 +40,7 @@ export function restoreOrigin(
   const name = `snapshot "${dataSourceOf(claim)?.name}"`;
   if (snapshot === undefined) return `${name} not found`;
   if (isDeleted(snapshot) && !hasFinalizer(claim, finalizers.provisioning)) return `${name} is being deleted`;
-  // The content's side of the binding counts: a snapshot's own status could name anybody's.
+  // Trust only the content's side of the binding, because a snapshot's status could name any content.
   if (content === undefined || content.spec.volumeSnapshotRef.uid !== snapshot.metadata?.uid) {
     return `${name} is not bound`;
   }

@@ -1,4 +1,4 @@
-/** How the storage controllers find objects. */
+/** The names of the informer indexes that the storage controllers use. */
 import { uniqueVolumeName, uniqueVolumePrefix } from "../../../api/csi.ts";
 import type { Node, PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from "../../../api/gen/types.ts";
 import { dig, texts } from "../../../api/json_value.ts";
@@ -7,11 +7,11 @@ import { isManaged } from "./attach_detach.ts";
 import { dataSourceOf, finalizers } from "./objects.ts";
 
 export const storageIndex = {
-  /** The unique name of a CSI volume, and of those that a Node lists as attached. */
+  /** Indexes CSI volumes by unique name, and Nodes by the unique names of their attached volumes. */
   unique: "uniqueVolume",
-  /** The PersistentVolume of an attachment. */
+  /** Indexes VolumeAttachments by PersistentVolume name. */
   volume: "volume",
-  /** `claim KEY` or `snapshot KEY` that a claim waits to be filled from; `claim KEY` or `content NAME` of a snapshot. */
+  /** Indexes by data source: `claim KEY` or `snapshot KEY` for claims, `claim KEY` or `content NAME` for snapshots. */
   source: "source",
 } as const;
 

@@ -1,4 +1,4 @@
-/** On which machine a local volume or snapshot lies. A machine is named after its Node; "" is the cluster's first. */
+/** Locates local volumes and snapshots on machines. A machine has its Node's name, and "" is the cluster's first. */
 import { hasCondition } from "../../../api/conditions.ts";
 import type { Node, VolumeNodeAffinity } from "../../../api/gen/types.ts";
 import { hollowNodeLabel } from "../../../api/simulated.ts";
@@ -6,7 +6,7 @@ import { diskLabel, otherDiskLabel } from "../../../api/volume_binding.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { crc32c } from "../../../base/crc32c.ts";
 
-/** The parameter of CreateVolume that names the machine for an empty volume. A copy lies with its source. */
+/** The CreateVolume parameter that selects the machine for an empty volume. A copy stays on its source's machine. */
 export const machineParameter = diskLabel;
 
 export interface LocalHandle {
@@ -14,7 +14,7 @@ export interface LocalHandle {
   readonly machine: string;
 }
 
-/** `NAME@MACHINE`, or `NAME` on the first machine. */
+/** Formats a handle as `NAME@MACHINE`, or as `NAME` on the first machine. */
 export function formatHandle({ name, machine }: LocalHandle): string {
   return machine === "" ? name : `${name}@${machine}`;
 }
@@ -35,7 +35,7 @@ function machineOf({ metadata }: Readonly<Node>): string {
   return metadata?.labels?.[otherDiskLabel] === undefined ? "" : metadata.name ?? "";
 }
 
-/** Whether the node's kubelet is up and does the work on its machine's volumes. */
+/** Returns whether the node is ready and its kubelet manages its machine's volumes. */
 function servesVolumes(node: Readonly<Node>): boolean {
   return node.metadata?.labels?.[diskLabel] !== undefined && hasCondition(node, "Ready");
 }
@@ -49,9 +49,9 @@ export function hasLeft(machine: string, nodes: readonly Readonly<Node>[]): bool
 }
 
 /**
- * The machine for a new volume: that of its pod's node. Without a pod it is the first machine, or while that is down,
- * one that the claim's UID picks.
- * @param view.runsOnFirst this controller runs on the first machine, which is therefore up
+ * Chooses the machine for a new volume: that of the selected node, or else the first machine, or, if that is down, one
+ * picked by hashing the claim's UID.
+ * @param view.runsOnFirst this controller runs on the first machine, which must therefore be up
  */
 export function chooseMachine(
   claimUid: string,

@@ -9,17 +9,17 @@ import { type Action, eventsFor, type PendingEvent } from "../action.ts";
 import { formatHandle } from "./machines.ts";
 
 export const finalizers = {
-  /** On a claim, from before a driver is asked for its volume until a PersistentVolume records the answer. */
+  /** Held by a claim from before the CreateVolume call until a PersistentVolume records its result. */
   provisioning: "sauropod.dev/provisioning",
-  /** On a claim that is being cloned, or whose snapshot is being taken. */
+  /** Held by a claim while it is being cloned or snapshotted. */
   source: "sauropod.dev/source-protection",
-  /** On a PersistentVolume whose data are to go with it. */
+  /** Held by a PersistentVolume whose data must be deleted with it. */
   reclaim: "external-provisioner.volume.kubernetes.io/finalizer",
   snapshot: "snapshot.storage.kubernetes.io/volumesnapshot-as-source-protection",
   content: "snapshot.storage.kubernetes.io/volumesnapshotcontent-bound-protection",
 } as const;
 
-/** Returns a volume's driver and handle. A local volume goes by its name, never by its path. */
+/** Returns a volume's driver and handle. A local volume is identified by its name, never by its path. */
 export function driverVolume(volume: Readonly<PersistentVolume> | undefined): CSIPersistentVolumeSource | undefined {
   if (volume?.metadata?.annotations?.[bindingMarks.provisionedBy] !== localProvisioner) return volume?.spec?.csi;
   const { name = "", annotations } = volume.metadata;
@@ -33,7 +33,7 @@ export function areBound(
   return claim.status?.phase === "Bound" && volume !== undefined && volume.spec?.claimRef?.uid === claim.metadata?.uid;
 }
 
-/** Returns the provisioner that the binder has asked for the claim's volume, or "". */
+/** Returns the provisioner that the binder assigned to the claim, or "". */
 export function provisionerOf(claim: Readonly<PersistentVolumeClaim>): string {
   return claim.metadata?.annotations?.[bindingMarks.provisioner[0]] ?? "";
 }
@@ -41,11 +41,11 @@ export function provisionerOf(claim: Readonly<PersistentVolumeClaim>): string {
 export interface DataSource {
   readonly kind: "claim" | "snapshot" | "populator";
   readonly name: string;
-  /** `namespace/name` */
+  /** The source's `namespace/name`. */
   readonly key: string;
 }
 
-/** Returns the source that a new volume is filled from. Nothing is ever read from another namespace. */
+/** Returns the claim's data source. Sources in other namespaces are never read. */
 export function dataSourceOf({ metadata, spec }: Readonly<PersistentVolumeClaim>): DataSource | undefined {
   const source = spec?.dataSourceRef ?? spec?.dataSource;
   if (source === undefined) return undefined;
@@ -56,7 +56,7 @@ export function dataSourceOf({ metadata, spec }: Readonly<PersistentVolumeClaim>
   return { kind: isSnapshot ? "snapshot" : "populator", ...place };
 }
 
-/** In the shorter of the two notations: `1Gi`, `5G`. */
+/** Formats a size in binary or decimal notation, whichever is shorter: `1Gi`, `5G`. */
 export function sizeText(bytes: number): string {
   const binary = formatQuantity(quantityFromInteger(bytes, "BinarySI"));
   const decimal = formatQuantity(quantityFromInteger(bytes));
@@ -67,7 +67,7 @@ export function patchStatus(info: ResourceInfo, object: Readonly<KubeObject>, st
   return { kind: "patch", info, object, subresource: "status", patch: { status } };
 }
 
-/** @param annotations null removes one */
+/** @param annotations a null value removes the annotation */
 export function annotate(
   info: ResourceInfo,
   object: Readonly<KubeObject>,
@@ -86,7 +86,7 @@ export function eventAction(
   return { kind: "announce", event: eventsFor(info, about)(type, reason, message) };
 }
 
-/** `namespace/name` of the claim that a volume is kept for, if there is one. */
+/** Returns the `namespace/name` of the claim that a volume is reserved for, if any. */
 export function claimKeyOf({ spec }: Readonly<PersistentVolume>): string[] {
   return spec?.claimRef === undefined ? [] : [`${spec.claimRef.namespace}/${spec.claimRef.name}`];
 }

@@ -1,4 +1,4 @@
-/** The parameters of a class that are meant for Kubernetes, not for the driver. */
+/** Handles the class parameters that Kubernetes interprets itself and does not pass to the driver. */
 import type { SecretReference } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 
@@ -10,13 +10,17 @@ export function driverParameters(parameters: Texts = {}): Texts {
   return Object.fromEntries(Object.entries(parameters).filter(([key]) => !key.startsWith(reserved)));
 }
 
-/** Values of `${...}`. What a user chooses freely may name a Secret, but not the namespace that it is read from. */
+/**
+ * The values for `${...}` templates. User-controlled ones (`inName`) may select a Secret's name but not its namespace.
+ */
 export interface Tokens {
   readonly anywhere: Texts;
   readonly inName: Texts;
 }
 
-/** @param use `provisioner`, `node-stage`, ... @return a string says what is wrong */
+/**
+ * Resolves the Secret for a driver call, or returns an error message. @param use such as `provisioner` or `node-stage`
+ */
 export function secretOf(parameters: Texts, use: string, tokens: Tokens): SecretReference | undefined | string {
   const key = `${reserved}${use === "" ? "" : `${use}-`}secret-name`;
   const [name, namespace] = [parameters[key], parameters[`${key}space`]];
@@ -37,7 +41,7 @@ export function secretOf(parameters: Texts, use: string, tokens: Tokens): Secret
     : `error resolving the ${use || "default"} secret: invalid tokens: ${JSON.stringify(unknown)}`;
 }
 
-/** Annotations that remember a Secret, because the class may be gone by the time it is needed. */
+/** Annotations that record a Secret reference, because the class may be deleted before it is needed. */
 export const secretMarks = {
   volume: "volume.kubernetes.io/provisioner-deletion-secret",
   modify: "volume.kubernetes.io/controller-modify-secret",

@@ -1,4 +1,4 @@
-/** From a claim to what its driver is asked, and from the answer to a PersistentVolume. */
+/** Builds the CreateVolume request for a claim, and the PersistentVolume from the response. */
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
@@ -20,7 +20,7 @@ export interface ProvisionView {
   readonly claim: Readonly<PersistentVolumeClaim>;
   readonly storageClass: Readonly<StorageClass> | undefined;
   readonly attributesClass: Readonly<VolumeAttributesClass> | undefined;
-  /** A string says why the claim's data source cannot be used. */
+  /** The claim's data source, or an error message if it cannot be used. */
   readonly origin: Origin | string | undefined;
   /** The topology of each node; undefined if the driver's volumes are reachable from everywhere. */
   readonly places: ReadonlyMap<string, Texts> | undefined;
@@ -36,7 +36,7 @@ export interface VolumeOrder {
   readonly origin: Origin | undefined;
   readonly places: readonly Texts[];
   readonly secrets: Secrets;
-  /** All that is known before the driver has answered. */
+  /** The part of the PersistentVolume's spec that is known before the driver responds. */
   readonly spec: PersistentVolumeSpec;
 }
 
@@ -55,7 +55,7 @@ export function volumeNameFor(claim: Readonly<PersistentVolumeClaim>): string {
   return `pvc-${claim.metadata?.uid}`;
 }
 
-/** @return a string says why nothing can be ordered */
+/** Builds the request for a new volume, or returns an error message. */
 export function orderVolume(view: ProvisionView): VolumeOrder | string {
   const { claim, storageClass, origin } = view;
   const { namespace = "", name = "", uid = "", annotations } = claim.metadata ?? {};
@@ -131,7 +131,7 @@ function secretsFor(claim: Readonly<PersistentVolumeClaim>, parameters: Texts): 
 
 export interface MadeVolume {
   readonly handle: string;
-  /** 0: the driver does not know. */
+  /** The capacity, or 0 if the driver does not report it. */
   readonly bytes: number;
   readonly attributes: Texts;
   readonly places: readonly Texts[];
@@ -143,7 +143,7 @@ export function volumeFor(order: VolumeOrder, made: MadeVolume): PersistentVolum
   // A local volume is a host path, so that kubelets need no driver for it.
   const source: PersistentVolumeSpec = driver === localProvisioner
     ? {
-      // A new machine may take the name of a lost one, and must not present an empty directory as its volume.
+      // Require an existing directory, so that a new machine with a lost one's name does not present an empty volume.
       hostPath: { path: made.attributes["path"] ?? "", type: machine === "" ? "DirectoryOrCreate" : "Directory" },
       nodeAffinity: affinityToMachine(machine),
     }

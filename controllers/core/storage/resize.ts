@@ -1,4 +1,6 @@
-/** A claim's way to a larger volume (KEP-1790) or other attributes (KEP-3751). Its status names a call before it is made. */
+/**
+ * Expands a volume (KEP-1790) or changes its attributes (KEP-3751). The claim's status records each call beforehand.
+ */
 import { claimConditions } from "../../../api/csi.ts";
 import type { PersistentVolume, PersistentVolumeClaim, VolumeAttributesClass } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
@@ -16,7 +18,7 @@ export interface BoundView {
 
 export interface CallFailure {
   readonly message: string;
-  /** `unknown`: it may have worked. `infeasible`: asking again is pointless. */
+  /** `unknown`: the call may have succeeded. `infeasible`: a retry cannot succeed. */
   readonly kind: "unknown" | "failed" | "infeasible";
 }
 
@@ -26,7 +28,7 @@ export function nextResize({ claim, volume, now }: BoundView): Action[] | number
   const state = allocatedResourceStatuses?.["storage"] ?? "";
   const [wanted, aimed] = [requestedBytes(claim), parseInteger(allocatedResources?.["storage"] ?? "0")];
   if (state === "ControllerResizeInProgress") {
-    // A call of unknown outcome is seen through before another size is tried.
+    // Finish a call whose outcome is unknown before trying another size.
     if (wanted === aimed || !conditions.some(({ type }) => type === "ControllerResizeError")) return aimed;
   } else if (state.endsWith("Infeasible") ? wanted === aimed : state !== "") return [];
   if (wanted <= parseInteger(capacity?.["storage"] ?? "0")) return [];
@@ -73,7 +75,7 @@ export function resizeFailed({ claim, volume, now }: BoundView, { kind, message 
   return [event, patchStatus(claims, claim, { conditions, allocatedResourceStatuses: { storage } })];
 }
 
-/** Returns the next writes, or else the class whose parameters the driver is to be given. */
+/** Returns the next writes, or else the class whose parameters must be sent to the driver. */
 export function nextModification(
   { claim, volume, now }: BoundView,
   wanted: Readonly<VolumeAttributesClass> | undefined,
@@ -83,7 +85,7 @@ export function nextModification(
   const at = (status: string) => ({ status, targetVolumeAttributesClassName: target });
   const mark = (modifyVolumeStatus: object | null, conditions: Record<string, string> = {}) =>
     patchStatus(claims, claim, { modifyVolumeStatus, conditions: claimConditions(claim, "modify", conditions, now) });
-  // Going back to the current class is a change like any other: the attempt before it may have got halfway.
+  // Reverting to the current class still needs a call, because the previous attempt may have partly succeeded.
   if (progress === undefined && (target === "" || target === current)) return [];
   if (target === "") return [mark(null)];
   if (wanted === undefined) return equalJson(progress, at("Pending")) ? [] : [mark(at("Pending"))];

@@ -15,21 +15,21 @@ import { type Action, setFinalizer } from "../action.ts";
 import { annotate, areBound, driverVolume, eventAction, finalizers, patchStatus, sizeText } from "./objects.ts";
 import { rememberSecret, secretMarks, secretOf, type Tokens } from "./parameters.ts";
 
-/** Annotations of a content, by which this controller and the driver's side work together. */
+/** VolumeSnapshotContent annotations that coordinate the snapshot controller and the code that calls the driver. */
 export const contentMarks = {
   released: "snapshot.storage.kubernetes.io/volumesnapshot-being-deleted",
-  /** The driver was asked, and its answer is not recorded yet. */
+  /** CreateSnapshot was called, and its result is not recorded yet. */
   asked: "snapshot.storage.kubernetes.io/volumesnapshot-being-created",
 } as const;
 
 export interface SnapshotView {
   readonly snapshot: Readonly<VolumeSnapshot>;
-  /** That of {@linkcode contentNameOf}. */
+  /** The content named by {@linkcode contentNameOf}. */
   readonly content: Readonly<VolumeSnapshotContent> | undefined;
   readonly claim: Readonly<PersistentVolumeClaim> | undefined;
   readonly volume: Readonly<PersistentVolume> | undefined;
   readonly classes: readonly Readonly<VolumeSnapshotClass>[];
-  /** A volume is being made from it. */
+  /** A volume is being restored from the snapshot. */
   readonly isRead: boolean;
   readonly now: number;
 }
@@ -45,12 +45,12 @@ export function snapshotTokens(contentName: string, { namespace = "", name = "" 
   };
 }
 
-/** Binds a snapshot to its content, made for it or by an administrator, and shows the content's state in it. */
+/** Binds a snapshot to its dynamic or pre-provisioned content, and copies the content's status to it. */
 export function reconcileSnapshot(view: SnapshotView): Action[] {
   const { snapshot, content } = view;
   if (isDeleted(snapshot)) return release(view);
   if (content === undefined) {
-    // One that was taken is never taken again: it would hold later data under the old name.
+    // Never retake a snapshot whose content is missing, because it would hold newer data under the old name.
     const named = snapshot.spec.source.volumeSnapshotContentName ?? snapshot.status?.boundVolumeSnapshotContentName;
     return named === undefined ? take(view) : fail(view, "SnapshotContentMissing", "VolumeSnapshotContent is missing");
   }
@@ -96,7 +96,7 @@ function take(view: SnapshotView): Action[] {
   const secret = secretOf(chosen.parameters ?? {}, "snapshotter", snapshotTokens(contentName, { namespace, name }));
   if (typeof secret === "string") return refuse(secret);
   if (!hasFinalizer(snapshot, finalizers.snapshot)) return setFinalizer(snapshots, snapshot, finalizers.snapshot, true);
-  // The claim gets its finalizer because of the snapshot's.
+  // Wait for the claim's finalizer, which is added once the snapshot has its own.
   if (!hasFinalizer(claim, finalizers.source)) return [];
   const object: VolumeSnapshotContent = {
     metadata: {
@@ -177,12 +177,12 @@ function fail({ snapshot, now }: SnapshotView, reason: string, message: string):
   ];
 }
 
-/** The driver's side of a content: what is to be written, or which call is due. */
+/** Returns the next writes for a content, or the driver call that is due. */
 export function nextForContent(content: Readonly<VolumeSnapshotContent>): Action[] | "create" | "look" | "delete" {
   const { spec, status, metadata } = content;
   const wasAsked = metadata?.annotations?.[contentMarks.asked] !== undefined;
   const isRecorded = status?.snapshotHandle !== undefined;
-  // Also when it is deleted: only the answer tells what there is to delete.
+  // Repeat a pending create even during deletion, because only its response identifies what to delete.
   if (wasAsked) return isRecorded ? [annotate(contents, content, { [contentMarks.asked]: null })] : "create";
   if (isDeleted(content)) {
     const isFree = !spec.volumeSnapshotRef.uid || metadata?.annotations?.[contentMarks.released] !== undefined;

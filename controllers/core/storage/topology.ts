@@ -19,15 +19,15 @@ export function topologiesOf(
   return places;
 }
 
-/** Each once, in an order that does not depend on that of the nodes. */
+/** Deduplicates topologies and sorts them, so that the result does not depend on node order. */
 export function distinct(places: Iterable<Texts>): Texts[] {
   const byText = new Map([...places].map((place) => [JSON.stringify(place), place]));
   return [...byText].sort(([a], [b]) => a < b ? -1 : 1).map(([, place]) => place);
 }
 
 /**
- * Where a new volume may lie, the best place first; or why there is none.
- * @param spread any number that stays the same for a claim
+ * Returns the topologies allowed for a new volume, preferred first, or an error message.
+ * @param spread a number that is stable for the claim, used to spread volumes over topologies
  */
 export function allowedTopologies(
   places: ReadonlyMap<string, Texts>,
