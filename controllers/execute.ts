@@ -34,9 +34,7 @@ export class ActionError extends Error {
   }
 }
 
-/**
- * Runs `actions` in order. Stops when `signal` aborts or at the first failure, thrown as an {@linkcode ActionError}.
- */
+/** Runs `actions` in order until `signal` aborts or one fails, which throws an {@linkcode ActionError}. */
 export async function execute(
   key: string,
   actions: readonly Action[],
@@ -139,9 +137,7 @@ function informerOf(action: Action, deps: ExecuteDeps): Watched["informer"] | un
     : deps.watched.find(({ info }) => info.type === action.info.type)?.informer;
 }
 
-/**
- * Runs `work` in batches that double in size, so that a failure common to all items (such as a quota) costs few calls.
- */
+/** Runs `work` in batches that double in size, so that a common failure, such as a quota, costs few calls. */
 async function slowStart<T>(items: readonly T[], signal: AbortSignal, work: (item: T) => Promise<void>): Promise<void> {
   let size = limits.slowStartInitialBatch;
   for (let at = 0; at < items.length && !signal.aborted;) {

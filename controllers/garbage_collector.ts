@@ -212,8 +212,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
         })),
       );
       for (const { reference, state } of owners) {
-        // Wait for the informers, or the object could seem to have no dependents and let its owner be deleted before
-        // them.
+        // With a stale cache the object could seem to have no dependents, and its owner would be deleted before them.
         if (state === "waiting" && await lagsBehind(cachedOwner(object, reference), context)) {
           return await context.execute({ actions: [], requeueAfterMs: limits.ownWritePollMs });
         }
@@ -226,9 +225,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
   };
 }
 
-/**
- * Returns an owner's cache key. The UID is not enough, because a wrong reference may look for it in the wrong place.
- */
+/** Returns an owner's cache key. The UID is not enough, because a reference may have the wrong name or namespace. */
 function ownerKeyOf(info: ResourceInfo, key: string, uid: string): string {
   return `${info.type} ${key} ${uid}`;
 }

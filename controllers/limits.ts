@@ -57,9 +57,7 @@ export const capacityPollMs = 60_000;
 export const tarErrorChars = 500;
 /** Finished pods kept in the cluster before the oldest are removed (--terminated-pod-gc-threshold). */
 export const terminatedPodThreshold = 12_500;
-/**
- * How long the garbage collector delays a deletion for kinds that cannot be listed (upstream's initial sync timeout).
- */
+/** How long the garbage collector waits for kinds that cannot be listed (upstream's initial sync timeout). */
 export const unlistedKindMs = 30_000;
 /** The size of the garbage collector's cache of absent owners. */
 export const maxAbsentOwners = 500;

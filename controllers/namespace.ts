@@ -25,10 +25,7 @@ interface Leftovers {
   readonly failures: string[];
 }
 
-/**
- * Deletes the content of Terminating namespaces and then finalizes them. It lists live, because a stale cache could
- * finalize too early.
- */
+/** Empties and finalizes Terminating namespaces. It lists live, because a stale cache could finalize too early. */
 export function namespaceController(informers: Informers, client: RestClient): Controller {
   const { namespaces } = informers;
 

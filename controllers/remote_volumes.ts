@@ -23,9 +23,7 @@ function operationsOf({ make, remove, copies }: LocalVolumes, name: string, from
   }));
 }
 
-/**
- * Serves volume operations. If one outlasts the request, the response is 202 and a repeated request waits for it again.
- */
+/** Serves volume operations. A slow one gets a 202 response, and repeating the request resumes waiting for it. */
 export function serveLocalVolumes(volumes: LocalVolumes, timers: Timers): (request: Request) => Promise<Response> {
   const running = new Map<string, Promise<{ result?: unknown; error?: string }>>();
   return async (request) => {
@@ -46,9 +44,7 @@ export function serveLocalVolumes(volumes: LocalVolumes, timers: Timers): (reque
   };
 }
 
-/**
- * Returns a client whose calls reject with Unavailable if the outcome is unknown. @param origin the kubelet's origin
- */
+/** Returns a client whose calls reject with Unavailable if the outcome is unknown. @param origin the kubelet's URL */
 export function connectLocalVolumes(origin: string, http: Pick<HttpClient, "fetch">, timers: Timers): LocalVolumes {
   async function post(query: URLSearchParams): Promise<{ status: number; body: unknown }> {
     using deadline = abortAfter(timers, 2 * limits.remoteVolumeWaitMs);

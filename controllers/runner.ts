@@ -41,9 +41,7 @@ export interface ReconcileContext {
   execute(decision: Decision): Promise<void>;
 }
 
-/**
- * A control loop. Its `sync` builds a view from the informers, calls the pure reconciler, and executes the decision.
- */
+/** A control loop. `sync` builds a view from the informers, calls the pure reconciler and executes its decision. */
 export interface Controller {
   readonly name: string;
   /** Upstream's name for the controller's work queue, if it differs from `name`. It labels the queue's metrics. */

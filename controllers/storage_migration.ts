@@ -22,10 +22,7 @@ interface Pass {
   readonly left: Set<string>;
 }
 
-/**
- * Sends an empty patch for every object of a resource, so that the apiserver rewrites those stored with an old version
- * or encryption key.
- */
+/** Sends an empty patch to every object, so that the apiserver rewrites those with an old version or encryption key. */
 export function storageMigrator(migrations: Informer<Migration>, informers: Informers, client: RestClient): Controller {
   /** The pass of each migration, by its UID. */
   const passes = new Map<string | undefined, Pass>();

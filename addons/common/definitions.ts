@@ -48,10 +48,7 @@ export function about(description: string, schema: Schema): Schema {
   return { ...schema, description };
 }
 
-/**
- * Builds a discriminated union: `type` selects the one field that must be set.
- * @param members the field name and schema for each type
- */
+/** Builds a union in which `type` selects the one field to set. @param members field name and schema by type */
 export function union(members: Readonly<Record<string, readonly [string, Schema]>>): Schema {
   const checks = Object.entries(members).map(([type, [field]]): Check => [
     `has(self.${field}) == (self.type == '${type}')`,
@@ -67,10 +64,7 @@ export function optional(field: string, zero = "''"): string {
 
 export const string: Schema = { type: "string" };
 
-/**
- * Returns a builder of single-version CRDs whose printer columns are given as JSONPaths.
- * @param approvalUrl the API approval URL that a k8s.io group requires
- */
+/** Returns a builder of single-version CRDs with JSONPath columns. @param approvalUrl required for k8s.io groups */
 export function definer(
   approvalUrl?: string,
 ): (info: ResourceInfo, schema: Schema, columns: Readonly<Record<string, string>>) => Manifest {

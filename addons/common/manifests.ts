@@ -47,10 +47,7 @@ export function account(name: string, rules: { everywhere: PolicyRule[]; atHome:
   ];
 }
 
-/**
- * Builds an extension API server's account: `rules`, plus writing Events and delegated authentication and
- * authorization.
- */
+/** Builds an extension API server's account, which may also write Events and review tokens and access. */
 export function extensionAccount(name: string, rules: PolicyRule[]): Manifest[] {
   return account(name, {
     everywhere: [

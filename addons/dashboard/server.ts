@@ -132,10 +132,7 @@ export function startDashboard(
   };
 }
 
-/**
- * Proxies a request to the API. Only allowlisted headers pass, so the page cannot impersonate a user and the API cannot
- * set cookies.
- */
+/** Proxies a request. Headers are allowlisted, so the page cannot impersonate users and the API cannot set cookies. */
 async function proxyToApi(request: Request, path: string, { upstream }: Session): Promise<Response> {
   const body = await readBody(request, limits.bodyBytesMax);
   const pickHeaders = (headers: Headers, ...names: string[]) =>

@@ -50,9 +50,7 @@ export interface ClusterView {
   stop(): void;
 }
 
-/**
- * Watches all objects that routing depends on. A Service or Secret triggers replanning only if the last plan read it.
- */
+/** Watches the objects that routing needs. A Service or Secret triggers replanning only if the last plan read it. */
 export function watchCluster(home: Home, listeners: ViewListeners, deps: ViewDeps): ClusterView {
   const informers = new Map<kinds.ResourceInfo, Informer<KubeObject>>();
   const routing = new Map<kinds.ResourceInfo, Informer<KubeObject>>();

@@ -6,10 +6,7 @@ import { parseTime } from "../../api/time.ts";
 
 /** CPU usage is unreliable this soon after a pod starts (--horizontal-pod-autoscaler-cpu-initialization-period). */
 const startingMs = 300_000;
-/**
- * A pod that turned unready this soon after starting has never been ready
- * (--horizontal-pod-autoscaler-initial-readiness-delay).
- */
+/** A pod unready since this soon after start was never ready (--horizontal-pod-autoscaler-initial-readiness-delay). */
 const firstReadinessMs = 30_000;
 
 export interface Sample {
@@ -37,10 +34,7 @@ export type Estimate = { readonly replicas: number; readonly current: V2MetricVa
 
 const noPods = "no pods returned by selector while calculating replica count";
 
-/**
- * Estimates replicas from one sample per pod.
- * @param of `resource` is "" for a custom metric, and `container` is "" for the whole pod
- */
+/** Estimates replicas from pod samples. @param of `resource` is "" for a custom metric, `container` for a whole pod */
 export function estimateByPods(
   workload: Workload,
   samples: readonly Sample[],

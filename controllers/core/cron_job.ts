@@ -43,9 +43,7 @@ export function reconcileCronJob(view: CronJobView, now: number): Decision {
   return decide([...actions, ...start.actions], start.waitMs);
 }
 
-/**
- * Returns the delay in ms before syncing an updated CronJob. A new schedule starts at its next time, not a missed one.
- */
+/** Returns the ms to wait before syncing an updated CronJob, so that a new schedule does not run a missed start. */
 export function waitAfterChange(old: Readonly<CronJob>, cronJob: Readonly<CronJob>, now: number): number {
   const { schedule, timeZone } = cronJob.spec;
   if (old.spec.schedule === schedule && old.spec.timeZone === timeZone) return 0;

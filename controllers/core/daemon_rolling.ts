@@ -25,10 +25,7 @@ export interface Limits {
   readonly unavailable: number;
 }
 
-/**
- * Resolves maxSurge and maxUnavailable, rounding up. A rolling update never gets 0 for both.
- * @param desired the number of nodes that should run a pod
- */
+/** Resolves maxSurge and maxUnavailable, rounded up and not both 0. @param desired the number of eligible nodes */
 function limitsOf(daemonSet: Readonly<DaemonSet>, desired: number): Limits {
   const { type, rollingUpdate } = daemonSet.spec?.updateStrategy ?? {};
   if (type !== "RollingUpdate") return { surge: 0, unavailable: 0 };

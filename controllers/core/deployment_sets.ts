@@ -141,9 +141,7 @@ export function later(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
 }
 
-/**
- * Updates the current ReplicaSet's annotations. After a rollback it gets a new revision, and its old one is recorded.
- */
+/** Updates the current ReplicaSet's annotations. A rollback gives it a new revision and records the old one. */
 export function annotateCurrent(deployment: Readonly<Deployment>, current: Member, revision: bigint): void {
   const have = current.replicaSet.metadata?.annotations ?? {};
   const old = revisionOf(current.replicaSet);

@@ -47,8 +47,7 @@ export function disrupt(
 }
 
 /**
- * Returns the DisruptionTarget condition of a pod that is not deleted yet. Kubelet terminations never delete, so they
- * are ignored.
+ * Returns an undeleted pod's DisruptionTarget condition, unless the kubelet set it, in which case no delete follows.
  */
 export function pendingDisruption(pod: Readonly<Pod>): PodCondition | undefined {
   const condition = podCondition(pod, type);
@@ -57,9 +56,7 @@ export function pendingDisruption(pod: Readonly<Pod>): PodCondition | undefined 
     : undefined;
 }
 
-/**
- * Resets a stale DisruptionTarget condition of a pod that was never deleted, or a Job would ignore its next failure.
- */
+/** Resets the DisruptionTarget condition of a pod that was never deleted, or a Job would ignore its next failure. */
 export function expireDisruption(pod: Readonly<Pod>, now: number): Decision {
   const pending = pendingDisruption(pod);
   if (pending === undefined) return decide([]);

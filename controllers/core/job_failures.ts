@@ -44,9 +44,7 @@ export function backoffLeft(
   return Math.max(0, rebase(lastFailureMs) + backoffMs(backoff, failures - 1) - now);
 }
 
-/**
- * Returns when the pod's last container ended, or else when it became unready or was deleted, in ms since the epoch.
- */
+/** Returns the epoch ms at which the pod's last container ended, or else at which it became unready or was deleted. */
 export function finishedAt(pod: Readonly<Pod>): number {
   const ends = (pod.status?.containerStatuses ?? []).map((each) => each.state?.terminated?.finishedAt);
   const times = ends.map((text) => parseTime(text ?? "")).filter((time) => time !== undefined);

@@ -20,10 +20,7 @@ export interface NamespaceView {
 /** The entry in `spec.finalizers` that this controller removes. */
 export const namespaceFinalizer = "kubernetes";
 
-/**
- * Sets the conditions that explain a pending deletion, or `finalize` once nothing remains. @param now ms since the
- * epoch
- */
+/** Sets conditions that explain a pending deletion, or `finalize` if nothing remains. @param now ms since the epoch */
 export function reconcileNamespace(view: NamespaceView, now: number): Decision & { readonly finalize: boolean } {
   const { namespace, remaining, finalizers, failures, silent } = view;
   const finalize = remaining.size === 0 && failures.length === 0 && silent.length === 0;

@@ -31,9 +31,7 @@ export interface NodeView {
   readonly taintedForMs: ReadonlyMap<string, number>;
   /** No node is healthy, which suggests a control plane fault, so unhealthy nodes do not evict their pods. */
   readonly evictionHeld: boolean;
-  /**
-   * The zone's eviction rate limit is reached or too many of its nodes are unhealthy, so this node is not tainted yet.
-   */
+  /** The node may not be tainted yet, because its zone is rate-limited or has too many unhealthy nodes. */
   readonly condemnationHeld: boolean;
 }
 

@@ -9,10 +9,7 @@ import type { Action } from "./action.ts";
 export const servingSigner = "kubernetes.io/kube-apiserver-serving";
 export const identitySigner = "sauropod.dev/pod-identity";
 
-/**
- * Keeps one ClusterTrustBundle for the signer, named by a content hash. The new one is created before the old is
- * deleted.
- */
+/** Keeps one bundle per signer, named by a content hash. The new one is created before the old one is deleted. */
 export function publishBundle(
   signerName: string,
   trustBundle: string,

@@ -38,10 +38,7 @@ export function isDone(pod: Readonly<Pod>): boolean {
   return isPodTerminal(pod) || (pod.metadata?.deletionTimestamp !== undefined && !pod.spec?.nodeName);
 }
 
-/**
- * Creates a pod's claims from templates and records them in its status. Also reserves claims for a pod that bypassed
- * the scheduler.
- */
+/** Creates a pod's claims from templates and lists them in its status. Reserves them if it bypassed the scheduler. */
 export function reconcilePodClaims(view: PodClaimsView): Decision {
   const { pod, owned } = view;
   if (!isPodActive(pod)) return decide([]);
@@ -94,9 +91,7 @@ function fromTemplate({ pod, templateNamed }: PodClaimsView, entry: string, temp
   return { kind: "create", info: resourceClaims, object, failed: failure("create ResourceClaim: {error}") };
 }
 
-/**
- * Builds a claim's generateName. Both parts are shortened if needed, because the server would truncate only the end.
- */
+/** Builds a claim's generateName, shortening both parts because the server would truncate only the end. */
 function claimPrefix(pod: string, entry: string): string {
   const whole = `${pod}-${entry}-`;
   const cut = (part: string) => part.slice(0, Math.floor(part.length * prefixMax / whole.length));
@@ -113,8 +108,7 @@ function reserve(claim: Readonly<ResourceV1ResourceClaim>, { metadata, spec }: R
 }
 
 /**
- * Deallocates a claim when its last pod ends, and deletes it if that pod owns it.
- * @param ended the UIDs of pods that have finished or were deleted
+ * Deallocates a claim after its last pod, and deletes it if pod-owned. @param ended UIDs of finished or deleted pods
  */
 export function releaseClaim(claim: Readonly<ResourceV1ResourceClaim>, ended: ReadonlySet<string>): Action[] {
   const { allocation, reservedFor = [] } = claim.status ?? {};

@@ -86,9 +86,7 @@ export function localDriver(
   };
 }
 
-/**
- * Rethrows an error as Internal, a final code, since no work continues in the background. gRPC errors keep their code.
- */
+/** Rethrows a non-gRPC error with the final code Internal, because no work continues in the background. */
 function throwAsFinal(error: unknown): never {
   if (error instanceof GrpcError) throw error;
   throw new GrpcError(grpcCode.internal, describeFailure(error), { cause: error });

@@ -22,9 +22,7 @@ export interface SnapshotKinds {
   readonly snapshotClasses: Defined<VolumeSnapshotClass>;
   /** @throws while an informer has not synced, because a missing object proves nothing until then */
   requireListed(): void;
-  /**
-   * Returns whether the CRDs come from our add-on. CRDs installed separately come with their own snapshot controller.
-   */
+  /** Returns whether the CRDs are our add-on's. Separately installed ones come with their own snapshot controller. */
   ownsSnapshots(): boolean;
 }
 

@@ -11,10 +11,7 @@ export interface Rollout {
   readonly patch: readonly object[];
 }
 
-/**
- * Returns the owner's rollouts, newest first.
- * @param records ReplicaSets for a Deployment, otherwise ControllerRevisions; those of other owners are ignored
- */
+/** Returns the owner's rollouts, newest first. @param records ReplicaSets or ControllerRevisions of any owner */
 export function rolloutsOf(ownerUid: string, records: readonly KubeObject[]): Rollout[] {
   return records.filter(({ metadata }) => isControlledBy(metadata, ownerUid)).map((each) => {
     const { annotations = {}, creationTimestamp } = each.metadata ?? {};

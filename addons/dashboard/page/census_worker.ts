@@ -27,12 +27,12 @@ onmessage = ({ data: { namespace, at, ...order } }: MessageEvent<CensusOrder>) =
   const errors: CensusNews["errors"] = { nodes: null, pods: null };
   // This signal never aborts, because the page terminates the whole worker.
   const { signal } = new AbortController();
-  let [changes, changesPerSecond, countedAt, told] = [0, 0, performance.now(), ""];
+  let [changes, changesPerSecond, countedAt, lastPosted] = [0, 0, performance.now(), ""];
 
   function postChanges(): void {
     const [cells, rest] = [census.takeChanged(), { errors, changesPerSecond }];
-    if (cells.length > 0 || told !== JSON.stringify(rest)) postMessage({ cells, ...rest } satisfies CensusNews);
-    told = JSON.stringify(rest);
+    if (cells.length > 0 || lastPosted !== JSON.stringify(rest)) postMessage({ cells, ...rest } satisfies CensusNews);
+    lastPosted = JSON.stringify(rest);
   }
 
   void follow<Node>({ path: corePath("nodes"), at }, {

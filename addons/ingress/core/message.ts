@@ -50,10 +50,7 @@ export const token = /^[!#-'*+\-.^-`|~\w]+$/;
 export const authorityForm = /^(?:[\w.~-]*|\[[\da-fA-F:.]+\])(?::\d{0,5})?$/;
 export const targetForm = /^\/[!"$-~\x80-\xff]*$/;
 
-/**
- * Validates the request line's parts. Whitespace or CRLF sent over HTTP/2 could smuggle an HTTP/1.1 request.
- * @throws HttpError
- */
+/** Rejects whitespace and CRLF in the request line, which HTTP/2 could use to smuggle a request. @throws HttpError */
 export function checkRequest({ method, authority, target }: RequestHead): void {
   if (method === "CONNECT") throw new HttpError(405, "CONNECT is not allowed");
   if (!token.test(method) || !targetForm.test(target)) throw new HttpError(400, "invalid method or path");

@@ -10,10 +10,7 @@ export interface Site {
   readonly port: number;
   readonly isTls: boolean;
   readonly wildcards: Wildcards;
-  /**
-   * Rule tables by listener host and then route host. Only the most specific listener is tried, but all its matching
-   * route hosts are.
-   */
+  /** Rules by listener host, then by route host. A request tries all matching hosts of the best listener only. */
   readonly listeners: ByHost<ByHost<RuleTable>>;
   readonly certificates: ByHost<readonly Certificate[]>;
 }

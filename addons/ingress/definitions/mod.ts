@@ -5,9 +5,7 @@ import { gateway, gatewayClass, referenceGrant } from "./gateways.ts";
 import { grpcRoute, httpRoute } from "./routes.ts";
 import { about, type Schema } from "./schema.ts";
 
-/**
- * Returns the CRDs of Gateway API 1.4's standard channel, except BackendTLSPolicy. The official CRDs may replace them.
- */
+/** Returns the Gateway API 1.4 standard CRDs, except BackendTLSPolicy. The official ones may replace them. */
 export function gatewayDefinitions(): Manifest[] {
   const condition = (type: string) => ({ [type]: `.status.conditions[?(@.type=="${type}")].status` });
   const hostnames = { Hostnames: ".spec.hostnames" };

@@ -50,10 +50,7 @@ const commonFilters = {
   ExtensionRef: ["extensionRef", s.object(s.localReference)],
 } as const;
 
-/**
- * Returns the rule fields shared by HTTPRoute and GRPCRoute.
- * @param single groups of filter types; a rule may use at most one filter from each group
- */
+/** Returns the rule fields common to both route kinds. @param single filter groups that a rule may use only once */
 function ruleFields(filter: s.Schema, single: readonly string[][] = []): Record<string, s.Schema> {
   const checks = [["RequestHeaderModifier"], ["ResponseHeaderModifier"], ...single].map((types): s.Check => [
     `size(self.filter(f, f.type in ${JSON.stringify(types)})) < 2`,

@@ -43,10 +43,7 @@ export class HttpProxy {
     });
   }
 
-  /**
-   * Applies the sites, keyed by port. Calls must not overlap.
-   * @return false if a port could not be bound; the others are still served
-   */
+  /** Applies sites by port. Calls must not overlap. @return false if a port failed to bind; the rest are served */
   async serve(sites: ReadonlyMap<number, Site>): Promise<boolean> {
     for (const [port, bound] of this.#boundPorts) {
       const site = sites.get(port);

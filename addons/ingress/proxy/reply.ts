@@ -6,10 +6,7 @@ import type { ProxyResponse } from "./call.ts";
 /** Maps to INTERNAL, UNIMPLEMENTED, RESOURCE_EXHAUSTED and DEADLINE_EXCEEDED. Other statuses become UNAVAILABLE. */
 const grpcCodes: Readonly<Record<number, string>> = { 400: "13", 404: "12", 413: "8", 504: "4" };
 
-/**
- * Builds a proxy-generated response: a line of text, or a gRPC status.
- * @param to the request, or undefined if it could not be parsed
- */
+/** Builds the proxy's own response, as text or a gRPC status. @param to the request, if it could be parsed */
 export function answerOf(
   { status, message, fields = [] }: Reply,
   to?: RequestHead,

@@ -21,15 +21,15 @@ export class Http1Pool {
    */
   async send(request: RequestHead, body: Body, call: Call, isRetry: boolean): Promise<ProxyResponse> {
     const wire = (isRetry ? undefined : this.#takeIdle()) ?? await this.#dial();
-    let [isSent, isReleased, isHeard] = [false, false, false];
+    let [isSent, isReleased, hasReceivedData] = [false, false, false];
     call.onEnd(() => isReleased || wire.close());
     // Ignore write errors, because the backend may have responded early and closed.
     send(wire, request, body, call).then(() => isSent = true, () => {});
     for (;;) {
       const text = wire.takeText("head", headBytesMax);
       if (text === null) {
-        if (await wire.fill()) isHeard = true;
-        else if (isHeard) throw new Error("its response is truncated");
+        if (await wire.fill()) hasReceivedData = true;
+        else if (hasReceivedData) throw new Error("its response is truncated");
         else throw new NoResponseError("lost", "it closed the connection");
         continue;
       }

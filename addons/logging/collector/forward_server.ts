@@ -82,9 +82,7 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
   });
 }
 
-/**
- * Runs the shared key handshake. Returns false if the peer closes without sending, as probes do. @throws ForwardError
- */
+/** Runs the shared key handshake. Returns false if the peer sends nothing, as probes do. @throws ForwardError */
 async function shakeHands(
   { sharedKey, nonce }: { sharedKey: string; nonce: string },
   values: AsyncGenerator<unknown>,

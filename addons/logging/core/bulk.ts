@@ -15,9 +15,7 @@ export type BulkItemResult = number | Refusal;
 
 export const oneShard = { total: 1, successful: 1, failed: 0 };
 
-/**
- * Parses a `_bulk` body. Documents are parsed later, so that an invalid one fails only its own item. @throws Refusal
- */
+/** Parses a `_bulk` body but not its documents, so that an invalid one fails only its own item. @throws Refusal */
 export function readBulk(body: string, defaultIndex: string): Write[] {
   if (!body.endsWith("\n")) throw illegal("a bulk request must end with a newline");
   const writes: Write[] = [];

@@ -58,10 +58,7 @@ export function catalogueText(catalogue: Catalogue): string {
   return JSON.stringify({ format: 1, ...catalogue }, (_, value) => value instanceof Map ? [...value] : value);
 }
 
-/**
- * Adds an index and applies matching templates.
- * @param given its own `mappings` and `settings`, or null if a write is auto-creating it
- */
+/** Adds an index, applying templates. @param given its `mappings` and `settings`, or null if it is auto-created */
 export function addIndex(catalogue: Catalogue, name: string, given: Json | null): Index {
   if (!/^(?![-_+]|\.\.?$)[^\p{Lu}\p{C}\s\\/*?"<>|,#:]{1,255}$/u.test(name)) {
     const rule = 'must be in lower case, not begin with - _ +, and have none of \\ / * ? " < > | , # : or blanks';
@@ -121,10 +118,7 @@ export function deletesAfterMs(policy: Json | undefined): number | undefined {
     : intervalMs(dig(phase, "min_age") ?? "0s", "min_age");
 }
 
-/**
- * Resolves an index expression such as `logstash-*,audit,-logstash-2026.01.*`.
- * @param mayMiss ignore literal names that do not exist
- */
+/** Resolves names such as `logstash-*,audit,-logstash-2026.01.*`. @param mayMiss ignore missing literal names */
 export function findIndices({ indices }: Catalogue, names: string, mayMiss: boolean): Index[] {
   const found = new Set<Index>();
   for (const name of (names === "" || names === "_all" ? "*" : names).split(",", namesMax)) {

@@ -30,9 +30,7 @@ const patterns = {
   close: /\)/y,
 };
 
-/**
- * Parses a query string. As in Lucene, AND and OR have no precedence: they mark their operands required or optional.
- */
+/** Parses a query string. As in Lucene, AND and OR have no precedence and only mark clauses required or optional. */
 export function parseQueryString(text: string, operator: "and" | "or"): Expression {
   let at = 0;
 

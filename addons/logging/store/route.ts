@@ -4,10 +4,7 @@ import { parseObject } from "../core/errors.ts";
 import type { Reader } from "./reader.ts";
 import type { LogStore } from "./store.ts";
 
-/**
- * `greet` is for any authenticated user. `read` needs access to one namespace's logs, and `inspect` to all, since it
- * reveals names and counts.
- */
+/** `greet` needs any user, `read` one namespace's logs, and `inspect` all logs, since it reveals names and counts. */
 export type Right = "greet" | "read" | "inspect" | "write" | "manage";
 
 /** An authorized request. */

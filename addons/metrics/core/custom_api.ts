@@ -15,10 +15,7 @@ export function customResources(view: MetricsView): object[] {
   });
 }
 
-/**
- * Serves `namespaces/NAMESPACE/pods/NAME/METRIC`. The name `*` means all selected pods.
- * @throws ApiError, SelectorError
- */
+/** Serves `namespaces/NAMESPACE/pods/NAME/METRIC`. `*` means all selected pods. @throws ApiError, SelectorError */
 export function answerCustom(question: Question, view: MetricsView): object {
   const { namespace, resource, name, subresource: metric } = question;
   if (namespace === "" || metric === "") throw pathNotFound();

@@ -51,9 +51,7 @@ export class History {
     this.#tracks.set(key, track);
   }
 
-  /**
-   * Creates a track. At the limit it evicts only an inactive track, or active ones would keep displacing each other.
-   */
+  /** Creates a track. Only inactive tracks are evicted, or active ones would keep displacing each other. */
   #newTrack(step: number): Track | undefined {
     const [oldest] = this.#tracks;
     if (oldest !== undefined && this.#tracks.size >= limits.tracksMax) {

@@ -10,17 +10,13 @@ export function driverParameters(parameters: Texts = {}): Texts {
   return Object.fromEntries(Object.entries(parameters).filter(([key]) => !key.startsWith(reserved)));
 }
 
-/**
- * The values for `${...}` templates. User-controlled ones (`inName`) may select a Secret's name but not its namespace.
- */
+/** The values for `${...}` templates. The user-controlled `inName` may select a Secret's name, not its namespace. */
 export interface Tokens {
   readonly anywhere: Texts;
   readonly inName: Texts;
 }
 
-/**
- * Resolves the Secret for a driver call, or returns an error message. @param use such as `provisioner` or `node-stage`
- */
+/** Resolves a driver call's Secret, or returns an error message. @param use such as `provisioner` or `node-stage` */
 export function secretOf(parameters: Texts, use: string, tokens: Tokens): SecretReference | undefined | string {
   const key = `${reserved}${use === "" ? "" : `${use}-`}secret-name`;
   const [name, namespace] = [parameters[key], parameters[`${key}space`]];

@@ -1,6 +1,4 @@
-/**
- * Expands a volume (KEP-1790) or changes its attributes (KEP-3751). The claim's status records each call beforehand.
- */
+/** Expands a volume (KEP-1790) or changes its attributes (KEP-3751), recording each call in the status beforehand. */
 import { claimConditions } from "../../../api/csi.ts";
 import type { PersistentVolume, PersistentVolumeClaim, VolumeAttributesClass } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";

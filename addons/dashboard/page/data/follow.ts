@@ -56,7 +56,10 @@ export async function follow<T>(source: Source, sink: Sink<T>, signal: AbortSign
     let part: ListPage<T> | undefined;
     do {
       const from = part === undefined ? atRevision(at) : { continue: part.metadata?.continue };
-      const next = await api<ListPage<T>>(withQuery(path, { ...selectors, ...from, limit: pageSize }), { accept, signal });
+      const next = await api<ListPage<T>>(withQuery(path, { ...selectors, ...from, limit: pageSize }), {
+        accept,
+        signal,
+      });
       if (part === undefined) sink.reset(next.columnDefinitions ?? []);
       part = next;
       // List items lack the apiVersion and kind that watch events carry.

@@ -7,10 +7,7 @@ export interface GatewayLookup extends Lookup {
   grantsIn(namespace: string): readonly Readonly<ReferenceGrant>[];
 }
 
-/**
- * Returns the `namespace/name` of a reference's target if it is permitted. The error does not reveal whether the target
- * exists.
- */
+/** Returns a target's `namespace/name` if the reference is permitted. A denial does not reveal whether it exists. */
 export function follow(reference: Reference, from: Source, lookup: GatewayLookup): string | Fault {
   const { namespace = from.namespace, name, kind } = reference;
   const key = `${namespace}/${name}`;
