@@ -1,6 +1,6 @@
 /**
- * Finds out whether containers can run by making, in throwaway namespaces, what each of them needs. Reading /proc cannot
- * tell: a kernel lists a module only after its first use, and whether an overlay works depends on the file system below it.
+ * Checks whether containers can run by exercising each required feature in throwaway namespaces. Reading /proc is not
+ * enough: kernel modules appear only after first use, and overlayfs depends on the backing file system.
  */
 import { fromUtf8 } from "../base/bytes.ts";
 import type { Processes } from "../platform/mod.ts";
@@ -21,7 +21,7 @@ import type { Steps } from "./syscalls/steps.ts";
 
 export { componentsCgroup, missingControllers } from "./confinement/cgroups/hierarchies.ts";
 
-/** In the order in which they are tried. Only the last is optional. */
+/** The checks, in the order in which they run. Only the last is optional. */
 export const trialSteps = {
   namespaces: "create namespaces",
   overlay: "mount an overlay",
@@ -33,10 +33,10 @@ export const trialSteps = {
 } as const;
 
 export interface TrialOptions {
-  /** Absolute, on the file system that containers would use. It is removed afterwards. */
+  /** An absolute scratch directory on the file system that containers would use. It is removed afterwards. */
   readonly directory: string;
   readonly processor: Processor;
-  /** Without root: the command that runs its further arguments as root of a new user namespace. */
+  /** When rootless, the wrapper command that runs its remaining arguments as root in a new user namespace. */
   readonly wrapper?: { readonly program: string; readonly args: readonly string[]; readonly path: string };
 }
 
@@ -88,10 +88,10 @@ function trialList(isRootless: boolean): Call[] {
 function tryOverlay(steps: Steps, isRootless: boolean): void {
   const label = trialSteps.overlay;
   for (const name of ["lower", "upper", "work", "merged"]) steps.must(label, "mkdirat", AT_FDCWD, name, 0o700);
-  // Without `volatile`, unmounting would flush the whole file system below.
+  // Without `volatile`, unmounting would sync the whole backing file system.
   const options = `lowerdir=lower,upperdir=upper,workdir=work,volatile${isRootless ? ",userxattr" : ""}`;
   steps.must(label, "mount", "overlay", "merged", "overlay", 0, options);
-  // The kernel gives these mode 0, and an ordinary user has to remove them.
+  // The kernel creates these directories with mode 0, but an unprivileged user must be able to remove them.
   for (const path of ["work/work", "work/work/incompat", "work/work/incompat/volatile"]) {
     steps.may("fchmodat", AT_FDCWD, path, 0o700);
   }
@@ -118,7 +118,7 @@ function tryNetwork(steps: Steps): void {
   const network = steps.must(trialSteps.proc, "openat", AT_FDCWD, "lower/self/ns/net", O.RDONLY, 0);
   steps.must(trialSteps.veth, "dup3", network, sandboxNetworkFd, 0);
   addNetworkCalls(steps, calls, openSockets(steps, calls, "host"));
-  // Last, and with its own socket: a kernel without netfilter still runs containers.
+  // This check comes last and uses its own socket, because containers can run without netfilter.
   const rules = [tableCall(trialSteps.nftables, serviceRulesProbe())];
   addNetworkCalls(steps, rules, openSockets(steps, rules, "host"));
 }

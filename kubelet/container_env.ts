@@ -12,7 +12,7 @@ export type Environment =
   | { readonly ok: true; readonly env: Readonly<Record<string, string>> }
   | { readonly ok: false; readonly message: string };
 
-/** A container's environment, or why it cannot be made. Never rejects. */
+/** Resolves a container's environment variables. Failures are returned as a message, never thrown. */
 export async function environmentOf(
   node: NodeContext,
   pod: Readonly<Pod>,
@@ -49,15 +49,15 @@ export async function environmentOf(
     resource: (of, resource, divisor) => resourceFieldText(of, resource, divisor, node.allocatable),
   });
   if (!result.ok || node.runtime.isolates) return result;
-  // A process has no network namespace and no host name of its own: it learns from these where it may listen.
-  const place = {
+  // A plain process has no network namespace or hostname of its own, so these variables tell it where to listen.
+  const identityEnv = {
     POD_IP: podIP,
     POD_NAME: pod.metadata?.name ?? "",
     POD_NAMESPACE: namespace ?? "",
     NODE_NAME: node.nodeName,
     HOSTNAME: hostnameOf(pod, node),
   };
-  return { ok: true, env: { ...place, ...result.env } };
+  return { ok: true, env: { ...identityEnv, ...result.env } };
 }
 
 export function hostnameOf(pod: Readonly<Pod>, node: Pick<NodeContext, "nodeName">): string {

@@ -9,9 +9,8 @@ const hostsPath = "/etc/hosts";
 const defaultMessagePath = "/dev/termination-log";
 
 /**
- * Returns a container's mounts: its volumes and, if it has a file system of its own, the files that the kubelet keeps
- * for it.
- * @throws Error in words for the user
+ * Returns a container's mounts: its volumes and, if it is isolated, kubelet-managed files such as /etc/hosts.
+ * @throws Error with a user-facing message
  */
 export async function mountsOf(
   node: NodeContext,
@@ -76,7 +75,7 @@ async function mountOf(
         `${JSON.stringify(container.name)}: ${why}`,
     );
   });
-  // A plain process sees a link, which must lead on to the next version of a ConfigMap; a mount holds what it was given.
+  // A plain process gets a symlink, which must follow ConfigMap updates. A bind mount uses the resolved path.
   if (!node.runtime.isolates) return { hostPath: `${volume.path}/${subPath}`, ...common };
   return { hostPath: resolved, withoutLinks: true, ...common };
 }

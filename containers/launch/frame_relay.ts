@@ -1,6 +1,7 @@
 /**
- * Carries Ethernet frames between a link and a unix datagram socket. Two of these join network namespaces that no veth
- * pair can, because they belong to different user namespaces. It needs no /dev/net/tun, and is a process of about 150 KB.
+ * Relays Ethernet frames between a network interface and a unix datagram socket. A pair of relays connects network
+ * namespaces of different user namespaces, which a veth pair cannot. Each relay is a process of about 150 KB and needs
+ * no /dev/net/tun.
  */
 import { utf8 } from "../../base/bytes.ts";
 import { AF, AT_FDCWD, SOCK, SOL_SOCKET } from "../syscalls/constants.ts";
@@ -13,9 +14,9 @@ import { beginList, recordState } from "./state.ts";
 export interface FrameRelaySpec {
   /** An absolute directory that only this relay uses. */
   readonly directory: string;
-  /** The link whose IPv4 frames are sent to `peerSocket`, and on which those from `socket` are transmitted. */
+  /** The interface to relay. Its IPv4 frames go to `peerSocket`, and it transmits those arriving on `socket`. */
   readonly linkIndex: number;
-  /** Both paths are relative to `directory`. Frames are dropped while nobody has bound `peerSocket`. */
+  /** Both paths are relative to `directory`. Frames are dropped while `peerSocket` is not bound. */
   readonly socket: string;
   readonly peerSocket: string;
   readonly marks: Readonly<Record<string, string>>;
@@ -29,7 +30,7 @@ export interface FrameRelayStarter {
 /** The largest segment that the kernel offloads, with its Ethernet header and struct virtio_net_hdr. */
 const frameBytes = 65_536 + 64;
 const [SOL_PACKET, PACKET_VNET_HDR, SO_RCVBUF] = [263, 15, 8];
-/** The kernel lowers it to net.core.rmem_max. */
+/** The requested receive buffer size. The kernel caps it at net.core.rmem_max. */
 const wantedBufferBytes = 4 << 20;
 
 function int(value: number): Uint8Array {
@@ -43,7 +44,7 @@ function unixAddress(path: string): Uint8Array {
 function frameRelayList({ linkIndex, socket, peerSocket }: FrameRelaySpec): Call[] {
   const steps = beginList();
   const link = steps.must("open a packet socket", "socket", AF.PACKET, SOCK.RAW | SOCK.CLOEXEC, 0);
-  // The header says that a checksum is still to be computed, or a segment still to be split, so neither has to be done.
+  // The virtio header carries pending checksum and segmentation offloads, so the relay need not perform them.
   steps.must("enable offloads", "setsockopt", link, SOL_PACKET, PACKET_VNET_HDR, int(1), 4);
   steps.may("setsockopt", link, SOL_SOCKET, SO_RCVBUF, int(wantedBufferBytes), 4);
   const ipv4 = [0x08, 0x00];
@@ -63,7 +64,7 @@ function frameRelayList({ linkIndex, socket, peerSocket }: FrameRelaySpec): Call
   return steps.finish();
 }
 
-/** A frame that cannot be sent is dropped. The process exits when reading fails. */
+/** Copies frames in a loop, dropping those that cannot be sent. The process exits when a read fails. */
 function copyFrames(steps: Steps, from: Call, send: (frame: Uint8Array, length: Call) => Call): void {
   const frame = new Uint8Array(frameBytes);
   const read = steps.may("read", from, frame, frame.length);

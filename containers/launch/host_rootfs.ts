@@ -59,7 +59,7 @@ export async function prepareHostRootfs(disk: Disk, directory: string): Promise<
       await disk.writeFileAtomic(`${directory}/etc/${name}`, await disk.readFile(`/etc/${name}`));
       await disk.setMode(`${directory}/etc/${name}`, 0o644);
     } catch (error) {
-      if (!(error instanceof DiskError)) throw error; // programs cope without the file, as on the host
+      if (!(error instanceof DiskError)) throw error; // Programs work without the file, as they do on the host.
     }
   }));
   return { root: { kind: "layers", lower: [directory] }, mounts };

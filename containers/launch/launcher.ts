@@ -101,7 +101,7 @@ export function createLauncher(
    */
   async function waitUntilStarted(child: ChildProcess, directory: string): Promise<ContainerState> {
     await Promise.all([drained(child.stdout), drained(child.stderr)]);
-    await platform.disk.remove(`${directory}/list`); // it contains the environment, which may hold secrets
+    await platform.disk.remove(`${directory}/list`); // The list contains the environment, which may hold secrets.
     const state = await lists.state(directory);
     if (state.failure === null && state.pid !== 0) return state;
     await child.exited;

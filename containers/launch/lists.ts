@@ -61,7 +61,7 @@ export class Lists {
       await this.#runIn(list, this.newDirectory());
     } catch (error) {
       if (!(error instanceof DiskError && error.kind === "noSpace")) throw error;
-      // A container that has filled the disk must still be killed, and its network and mounts removed.
+      // The disk is full, but containers must still be killed and cleaned up, so fall back to /dev/shm.
       await this.#runIn(list, `/dev/shm/sauropod-${crypto.randomUUID()}`);
     }
   }

@@ -47,9 +47,9 @@ export interface RunningServer {
 const waitingConnections = 1024;
 const bytesOfAddress = 16;
 /** How long the response direction may continue after the client has finished sending. */
-const restSeconds = 24 * 3600;
+const halfCloseSeconds = 24 * 3600;
 const [ignoreSignal, bytesOfSignalSet] = [1, 8];
-const sendNoMore = 1; // SHUT_WR
+const shutdownWrite = 1; // SHUT_WR
 
 function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">): Call[] {
   const steps = beginList();
@@ -94,11 +94,11 @@ function relayConnection(steps: Steps, client: Call, outlet: string): void {
   const answer = steps.may("read", outside, new Uint8Array(8), 1);
   const back = steps.thread("copy what comes back", () => {
     steps.relay(outside, client);
-    steps.may("shutdown", client, sendNoMore);
+    steps.may("shutdown", client, shutdownWrite);
   });
   steps.relay(client, outside);
-  steps.may("shutdown", outside, sendNoMore);
-  steps.join(back, restSeconds);
+  steps.may("shutdown", outside, shutdownWrite);
+  steps.join(back, halfCloseSeconds);
   steps.may("exit_group", 0);
   // On failure the client's connection is reset at once (SO_LINGER with a timeout of 0).
   const reset = steps.may("setsockopt", client, SOL_SOCKET, SO_LINGER, Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0), 8);
@@ -113,7 +113,7 @@ export function createRelayStarter(lists: Lists): RelayStarter {
   };
 }
 
-/** Starts a list that records its pid and closes its output once it serves, and waits for that. */
+/** Starts a server's list and waits until it is ready, which it signals by recording its PID and closing stdout. */
 export async function startServer(
   lists: Lists,
   list: readonly Call[],

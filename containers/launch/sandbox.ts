@@ -124,8 +124,8 @@ export function openSharedMemoryTree(steps: Steps, spec: ContainerSpec, { isRoot
   const namespaces = kinds.map((kind) => openFile(steps, `/proc/${spec.sandboxPid}/ns/${kind}`, O.RDONLY));
   const tree = steps.inHelper("start a helper for /dev/shm", () => {
     for (const file of namespaces) steps.must("enter the sandbox for its /dev/shm", "setns", file, 0);
-    const mayWrite = 2; // W_OK
-    const check = steps.may("faccessat", AT_FDCWD, "/", mayWrite);
+    const writeAccess = 2; // W_OK
+    const check = steps.may("faccessat", AT_FDCWD, "/", writeAccess);
     // The result of the check is passed as the flags. It is 0 for a writable root; an error number makes the call fail.
     const root = steps.may("open_tree", AT_FDCWD, "/", check);
     const tree = steps.may("open_tree", root, "", OPEN_TREE_CLONE | O.CLOEXEC | AT_EMPTY_PATH);

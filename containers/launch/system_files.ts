@@ -88,7 +88,7 @@ export function fillDev(steps: Steps, { oneGroup, shm }: { oneGroup: boolean; sh
   const terminals = `newinstance,ptmxmode=0666,mode=0620${ttyGroup}`;
   steps.must("mount /dev/pts", "mount", "devpts", "/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, terminals);
   const shared = steps.may("move_mount", shm, "", AT_FDCWD, "/dev/shm", MOVE_MOUNT.F_EMPTY_PATH);
-  mountSharedMemory(steps, "/dev/shm"); // runs only if the sandbox is of an earlier release and has none
+  mountSharedMemory(steps, "/dev/shm"); // Only reached for a sandbox of an earlier release, which has no /dev/shm.
   shared.next.zero = steps.must("mount /dev/mqueue", "mount", "mqueue", "/dev/mqueue", "mqueue", restrictedFlags, 0);
   steps.unless("ENODEV"); // the kernel has no POSIX message queues
   for (const [name, target] of Object.entries(links)) {

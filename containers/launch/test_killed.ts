@@ -1,4 +1,4 @@
-/** A launcher that starts a container and is killed: `test_killed.ts DIRECTORY SANDBOX_PID [bound]`. */
+/** Starts a container and then kills itself. Usage: `test_killed.ts DIRECTORY SANDBOX_PID [bound]`. */
 import { openLauncher, sandboxSpec, TestWorld } from "./testing.ts";
 
 if (import.meta.main) {

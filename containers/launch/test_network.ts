@@ -1,4 +1,4 @@
-/** The machine of network_test.ts: run in a network namespace of its own. */
+/** The part of network_test.ts that runs in its own network namespace. */
 import { equal, ok, rejects } from "node:assert/strict";
 import {
   addressMessage,
@@ -42,7 +42,7 @@ if (import.meta.main) {
     const ping = ["ping", "-c", "1", "-w", "5", "10.64.1.1"];
     equal((await world.run(ping, { sandboxPid: sandbox.pid })).exitCode, 0);
 
-    // The index is taken: the kernel refuses, the error names the call, and no process is left.
+    // The interface index is in use, so the call fails with its label in the error and leaves no process.
     const second = launcher.runSandbox(sandboxSpec(`${directory}/second`, { network: cable }));
     await rejects(second, { name: "LaunchError", step: "connect eth0", code: "EEXIST" });
 

@@ -1,4 +1,4 @@
-/** Runs what a spec says by runc, as containerd would tell it to: what we are measured against. */
+/** The path of runc, the reference implementation that the launcher is compared with. */
 import { findTool } from "../../platform/deno/test_tools.ts";
 import { maskedPaths, readOnlyPaths } from "./system_files.ts";
 import type { TestWorld } from "./testing.ts";
@@ -6,7 +6,7 @@ import type { ContainerSpec } from "./types.ts";
 
 export const runc = findTool("runc");
 
-/** @return all that the program said */
+/** Runs a spec with runc, configured as containerd would. @return the program's stdout and stderr */
 export async function runByRunc(world: TestWorld, spec: ContainerSpec): Promise<string> {
   const bundle = `${world.directory}/bundle`;
   const closed = ["nosuid", "noexec", "nodev"];

@@ -1,4 +1,4 @@
-/** An ordinary user's part of user_test.ts. */
+/** The part of user_test.ts that runs as an unprivileged user. */
 import { deepEqual, equal, match } from "node:assert/strict";
 import { showLayers, withWorld } from "./testing.ts";
 

@@ -1,4 +1,4 @@
-/** For tests that start real containers: root, Linux and Debian's package busybox-static are all they need. */
+/** The binary from Debian's busybox-static. Tests that start real containers need only it, Linux and root. */
 import { equal, match, rejects } from "node:assert/strict";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { defaultCapabilities } from "../confinement/capabilities.ts";
@@ -27,7 +27,7 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** A sandbox, and the root of a container that has busybox and nothing else. */
+/** A test fixture with a running sandbox and a rootfs that contains only busybox. */
 export class TestWorld {
   readonly launcher: Launcher & HostMounter & RelayStarter;
   readonly directory: string;
@@ -40,7 +40,7 @@ export class TestWorld {
     this.sandboxPid = sandboxPid;
   }
 
-  /** Kills what a test that failed has left. */
+  /** Kills any containers that a failed test left running. */
   async end(): Promise<void> {
     const directories = Array.from(
       { length: this.#containers },
@@ -82,7 +82,7 @@ export class TestWorld {
     };
   }
 
-  /** With a file system in memory at a directory of the machine. */
+  /** Runs `use` with a tmpfs mounted on a host directory. */
   async withMemoryAt(directory: string, use: () => Promise<void>): Promise<void> {
     await this.launcher.mountMemory(directory, { mode: 0o755 });
     try {
@@ -92,7 +92,7 @@ export class TestWorld {
     }
   }
 
-  /** Runs a container to its end. */
+  /** Runs a container to completion. */
   async run(command: string | readonly string[], change: Partial<ContainerSpec> = {}): Promise<Ended> {
     const spec = this.spec(command, change);
     const { ended } = await this.launcher.start(spec);
@@ -121,7 +121,7 @@ export function sandboxSpec(directory: string, change: Partial<SandboxSpec> = {}
   };
 }
 
-/** A test that gets a launcher, and is skipped, with the reason in its name, where no container can run. */
+/** Registers a test that needs containers. Where they cannot run, it is skipped with the reason in its name. */
 export function containerTest(
   name: string,
   test: (world: TestWorld) => Promise<void>,
@@ -164,7 +164,7 @@ export async function withWorld(
   }
 }
 
-/** Checks what a container sees in volumes that are made of an image's layers. */
+/** Checks the contents of image volumes as seen from a container. */
 export async function showLayers(world: TestWorld, change: Partial<ContainerSpec>): Promise<void> {
   const [upper = "", lower = ""] = ["upper", "lower"].map((name) => `${world.directory}/layers/${name}`);
   for (const [directory, name] of [[lower, "below"], [upper, "above"]]) {
@@ -199,15 +199,12 @@ export async function showLayers(world: TestWorld, change: Partial<ContainerSpec
   }
 }
 
-/**
- * Runs this module's caller again, as the main program of a machine whose network is its own: nothing that a test does to
- * the network reaches anybody.
- */
+/** Runs a module as a subprocess in a new network namespace, so that it cannot affect the host's network. */
 export function onOwnNetwork(module: string): Promise<string> {
   return runModule(module, ["unshare", "--net", Deno.execPath()]);
 }
 
-/** The same as an ordinary user, who has a directory and nothing else. */
+/** Runs a module as an unprivileged user who owns only a temporary home directory. */
 export async function asOrdinaryUser(module: string): Promise<string> {
   const id = "54321";
   const home = await Deno.makeTempDir({ prefix: "containers-" });

@@ -72,7 +72,7 @@ export interface SandboxSpec {
   readonly cgroups: readonly string[];
   /** Whether the sandbox is killed when the launcher's process exits. */
   readonly endsWithLauncher?: boolean;
-  /** Environment variables of the sandbox's process, by which clean-up finds it. */
+  /** Environment variables that mark the sandbox's process, so that cleanup can find it. */
   readonly marks: Readonly<Record<string, string>>;
 }
 

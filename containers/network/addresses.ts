@@ -1,13 +1,13 @@
 import { ipBytes, parseIp } from "../../base/ip.ts";
 
-/** The four bytes of an IPv4 address. @throws {RangeError} for anything else */
+/** Parses an IPv4 address into four bytes. @throws {RangeError} if it is invalid */
 export function ipv4Bytes(address: string): Uint8Array<ArrayBuffer> {
   const ip = parseIp(address);
   if (ip?.width !== 32) throw new RangeError(`Not an IPv4 address: ${address}`);
   return ipBytes(ip);
 }
 
-/** An IPv4 range: `10.64.1.0/24`. */
+/** An IPv4 CIDR, such as `10.64.1.0/24`. */
 export interface Range {
   readonly address: Uint8Array<ArrayBuffer>;
   readonly bits: number;

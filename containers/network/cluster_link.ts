@@ -1,7 +1,7 @@
 /**
- * The route from a rootless cluster to the pods of another. It leads into a veth pair, at whose far end a frame relay takes
- * over (launch/frame_relay.ts). The links are named as if they were the other cluster's worker 255, so the rules that
- * admit that cluster are the same as on a host that both share.
+ * The route from a rootless cluster to another cluster's pods. It leads into a veth pair whose far end is served by a
+ * frame relay (launch/frame_relay.ts). The interfaces are named like the other cluster's worker 255, so the same
+ * nftables rules apply as when both clusters share a network namespace.
  */
 import type { NetworkCall } from "../launch/types.ts";
 import { ipv4Bytes, parseRange } from "./addresses.ts";
@@ -19,15 +19,15 @@ import {
 import { ownLink } from "./own_links.ts";
 
 export interface ClusterLink {
-  /** The far end. */
+  /** The interface index of the veth pair's far end. */
   readonly relayIndex: number;
-  /** These are idempotent. */
+  /** The calls that create the link. Both they and `tearDown` are idempotent. */
   readonly setUp: readonly NetworkCall[];
   readonly tearDown: readonly NetworkCall[];
 }
 
 /**
- * @param nodeAddress of one of this cluster's nodes, from which its proxies and hostNetwork pods connect
+ * @param nodeAddress a node of this cluster: the source address for its proxies and hostNetwork pods
  * @param otherCidr the other cluster's /16
  */
 export function createClusterLink(nodeAddress: string, otherCidr: string): ClusterLink {
@@ -36,7 +36,7 @@ export function createClusterLink(nodeAddress: string, otherCidr: string): Clust
   const endOf = (cluster: Uint8Array, host: number) => cluster.with(2, 255).with(3, host);
   const gateway = endOf(to.address, 1);
   const [near, far] = [ownLink(gateway), ownLink(endOf(to.address, 2))];
-  // Frames arrive unchanged at the other cluster's near end, whose hardware address follows from this cluster's range.
+  // Frames reach the other cluster's near end unchanged, and its MAC address derives from this cluster's CIDR.
   const neighbour = { index: near.index, address: gateway, hardwareAddress: ownLink(endOf(node, 1)).hardwareAddress };
   return {
     relayIndex: far.index,

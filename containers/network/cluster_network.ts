@@ -106,7 +106,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   return {
     addUnreachableRoutes: () =>
       launcher.changeNetwork([
-        routeCall("set lo up", linkUpMessage(loopbackIndex)), // it is down in a new network namespace
+        routeCall("set lo up", linkUpMessage(loopbackIndex)), // Loopback starts down in a new network namespace.
         ...unreachableRoutes,
       ]),
     async setUp() {
@@ -140,7 +140,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
         if (!(error instanceof LaunchError)) throw error; // A kernel without nftables has no table.
       }
       const others = (await readLinkNames(disk)).some((name) => name.startsWith(linkPrefix));
-      if (!others) await endForwarding(disk).catch(() => {}); // if it is read-only, it was never enabled
+      if (!others) await endForwarding(disk).catch(() => {}); // If the sysctl is read-only, it was never enabled.
     },
     removeUnreachableRoutes: () =>
       launcher.changeNetwork(
@@ -228,10 +228,7 @@ export function linksOf({ address }: Range): string {
   return `${linkPrefix}${networkName(address)}-`;
 }
 
-/**
- * The bit that is flipped in Service ports, so that 80 is served at 32848. Few programs bind the wildcard address up
- * there.
- */
+/** The bit that is flipped in Service ports, so 80 is served at 32848. Few host programs listen that high. */
 const servicePortBit = 0x8000;
 
 function servicePortRules(services: Range): Rule[] {
@@ -274,7 +271,7 @@ function linkedClusterRules(range: Range, other: Range): Rule[] {
   const arriving = [...byLinks("from", linksOf(other)), ...address("to", "in", range)];
   const incoming = [...arriving, ...address("from", "in", other)];
   return [
-    // Neither led to the egress relay nor masqueraded.
+    // Exempt this traffic from the egress relay and from masquerading.
     { hook: "prerouting", expressions: outgoing },
     { hook: "postrouting", expressions: outgoing },
     { hook: "forward", expressions: [...incoming, ...accept()] },
@@ -292,14 +289,14 @@ function linkedClusterRules(range: Range, other: Range): Rule[] {
 function inboundRules(range: Range, own: readonly Range[], { isRouter }: { readonly isRouter: boolean }): Rule[] {
   const toPods = [...address("to", "in", range), ...address("from", "outside", range), ...beginsConnection()];
   const fromElsewhere = [...fromOtherLinks(linksOf(range)), ...fromOtherLinks(loopbackName)];
-  const forStrangers = [...fromOtherLinks(linkPrefix), ...beginsConnection()];
+  const newFromOtherLinks = [...fromOtherLinks(linkPrefix), ...beginsConnection()];
   // Packets for another cluster's pods are left to that cluster's table, which knows its other hosts.
   const destinations = [...own.map((each) => address("to", "in", each)), toOtherLinks(linkPrefix)];
   return [
     ...refusals("forward", toPods),
     ...own.flatMap((each) => refusals("input", [...address("to", "in", each), ...fromElsewhere])),
     ...(isRouter ? [] : destinations).map((to): Rule => {
-      return { hook: "forward", expressions: [...forStrangers, ...to, ...drop()] };
+      return { hook: "forward", expressions: [...newFromOtherLinks, ...to, ...drop()] };
     }),
   ];
 }

@@ -57,7 +57,7 @@ export async function findFirewall(
   } finally {
     await deps.launcher.signal(sandboxes.map((sandbox) => sandbox.pid), "SIGKILL");
     await Promise.all(sandboxes.map((sandbox) => sandbox.ended));
-    // Together, because each waits for the kernel to release its links and tables.
+    // In parallel, because each waits for the kernel to release its links and tables.
     await Promise.all([near.tearDown(), far.tearDown()]);
     await deps.disk.remove(directory, { recursive: true });
   }

@@ -1,4 +1,4 @@
-/** An address that moves between the hosts of one link. */
+/** A virtual IP that moves between hosts on the same layer 2 network. */
 import { concatBytes, fromUtf8 } from "../../base/bytes.ts";
 import type { NetworkCall } from "../launch/types.ts";
 import { AF } from "../syscalls/constants.ts";
@@ -8,12 +8,12 @@ import { deleteAddressMessage, expiringAddressMessage } from "./links.ts";
 
 export interface FloatingAddress {
   readonly address: string;
-  /** The link that is to have it: `eth0`, and `02:00:00:00:00:01`. */
+  /** The interface to add it to, such as `eth0` with MAC address `02:00:00:00:00:01`. */
   readonly link: { readonly name: string; readonly mac: string };
 }
 
 /**
- * Adds or renews the address, and announces it by gratuitous ARP. Unless that is repeated, the kernel removes it after
+ * Adds or renews the address and sends a gratuitous ARP. The kernel removes the address unless it is renewed within
  * `lifetimeSeconds`. @throws {LaunchError}
  */
 export async function holdAddress(
@@ -28,13 +28,13 @@ export async function holdAddress(
   ]);
 }
 
-/** It is idempotent. @throws {LaunchError} */
+/** Removes the address. It is idempotent. @throws {LaunchError} */
 export async function releaseAddress({ address, link }: FloatingAddress, { launcher, disk }: NetworkDeps) {
   const message = deleteAddressMessage(await readLinkIndex(link.name, disk), ipv4Bytes(address));
   await launcher.changeNetwork([{ ...routeCall(`remove ${address}`, message), unless: ["EADDRNOTAVAIL", "ENODEV"] }]);
 }
 
-/** Not from /sys, which shows the network namespace of whoever mounted it. */
+/** Returns an interface's index from /proc, because /sys may show another network namespace. */
 async function readLinkIndex(label: string, disk: NetworkDeps["disk"]): Promise<number> {
   const lines = fromUtf8(await disk.readFile("/proc/net/igmp")).matchAll(/^(\d+)\t([^\s:]+)/gm);
   // An address may have a label, such as eth0:1.
@@ -43,7 +43,7 @@ async function readLinkIndex(label: string, disk: NetworkDeps["disk"]): Promise<
   return Number(index);
 }
 
-/** An ARP Announcement (RFC 5227, section 2.3), on which neighbours replace the hardware address that they knew. */
+/** Builds an ARP Announcement (RFC 5227, section 2.3), which makes neighbours update their ARP caches. */
 function announcement(index: number, address: string, mac: Uint8Array): NetworkCall {
   const ethernetIpv4Request = Uint8Array.of(0, 1, 8, 0, 6, 4, 0, 1);
   const message = concatBytes([ethernetIpv4Request, mac, ipv4Bytes(address), new Uint8Array(6), ipv4Bytes(address)]);

@@ -9,16 +9,16 @@ import type { Route } from "./links.ts";
 export type ProcFiles = Pick<Disk, "readFile" | "open" | "list">;
 
 export interface KnownRange extends Range {
-  /** `10.0.0.0/8` */
+  /** The range in CIDR notation. */
   readonly text: string;
 }
 
-/** Every range that the machine has a route for or an address in, of all routing tables; without default routes. */
+/** Returns the host's routed and local ranges from all routing tables, excluding default routes. */
 export async function readRoutedRanges(disk: Pick<Disk, "readFile">): Promise<KnownRange[]> {
   return parseRoutedRanges(fromUtf8(await disk.readFile("/proc/net/fib_trie")));
 }
 
-/** @param text of /proc/net/fib_trie: each leaf is an address, its routes are in the lines below */
+/** Parses /proc/net/fib_trie, in which each leaf is an address followed by one line per route. */
 export function parseRoutedRanges(text: string): KnownRange[] {
   const found = new Map<string, KnownRange>();
   let leaf = "";
@@ -26,13 +26,13 @@ export function parseRoutedRanges(text: string): KnownRange[] {
     const [, address] = /^\s*\|-- (\d+\.\d+\.\d+\.\d+)$/.exec(line) ?? [];
     const [, bits] = /^\s*\/(\d+) /.exec(line) ?? [];
     if (address !== undefined) leaf = address;
-    // VPNs write their default route as two halves, 0.0.0.0/1 and 128.0.0.0/1, or as more parts.
+    // Skip very short prefixes: VPNs split their default route into parts such as 0.0.0.0/1 and 128.0.0.0/1.
     if (bits === undefined || leaf === "" || Number(bits) < 8 || Number(bits) > 32) continue;
     const key = `${leaf}/${bits}`;
     try {
       found.set(key, { address: ipv4Bytes(leaf), bits: Number(bits), text: key });
     } catch {
-      leaf = ""; // Not an address after all.
+      leaf = ""; // The leaf is not a valid address.
     }
   }
   return [...found.values()];
@@ -43,7 +43,7 @@ export async function readLinkNames(disk: Pick<Disk, "readFile">): Promise<strin
   return lines.flatMap((line) => /^\s*([^\s:]+):/.exec(line)?.[1] ?? []);
 }
 
-/** @param process whose network is meant: a pid */
+/** @param process the PID whose network namespace is checked */
 export async function hasDefaultRoute(
   disk: Pick<Disk, "readFile">,
   process: number | "self" = "self",
@@ -51,12 +51,12 @@ export async function hasDefaultRoute(
   return /^\S+\t00000000(\t\S+){5}\t00000000\t/m.test(fromUtf8(await disk.readFile(`/proc/${process}/net/route`)));
 }
 
-/** The main table's routes by a gateway; without the default route. */
+/** Returns the main table's gateway routes, excluding the default route. */
 export async function readGatewayRoutes(disk: Pick<Disk, "readFile">): Promise<(Route & { kind: "gateway" })[]> {
   return parseGatewayRoutes(fromUtf8(await disk.readFile("/proc/net/route")));
 }
 
-/** @param text of /proc/net/route: addresses are hexadecimal, their first byte last */
+/** Parses /proc/net/route, whose addresses are little-endian hexadecimal. */
 export function parseGatewayRoutes(text: string): (Route & { kind: "gateway" })[] {
   return text.split("\n").flatMap((line) => {
     const [, to = "", gateway = "", , , , , mask = ""] = line.split("\t");
@@ -71,13 +71,14 @@ export function parseGatewayRoutes(text: string): (Route & { kind: "gateway" })[
 const ipv4Settings = "/proc/sys/net/ipv4";
 
 export interface Forwarding {
-  /** Somebody else wants this machine to be a router, and says itself for whom. */
+  /** Whether other software had already enabled `ip_forward`, and so manages the forwarding policy. */
   readonly isRouter: boolean;
 }
 
 /**
- * Lets the machine pass packets on between its links. `ip_forward` stays as it was: it is the sign by which others (Docker,
- * libvirt) see whether they must see to it themselves, and protect the machine then; and by which this is taken back.
+ * Enables forwarding per interface and leaves the global `ip_forward` unchanged. Docker and libvirt read that flag to
+ * decide whether to enable forwarding and add their firewall rules, and `endForwarding` reads it to decide whether to
+ * revert.
  */
 export async function allowForwarding(disk: ProcFiles): Promise<Forwarding> {
   if (await isRouter(disk)) return { isRouter: true };
@@ -85,7 +86,7 @@ export async function allowForwarding(disk: ProcFiles): Promise<Forwarding> {
   return { isRouter: false };
 }
 
-/** Leaves a machine alone that has meanwhile become a router. */
+/** Disables forwarding, unless other software has enabled `ip_forward` in the meantime. */
 export async function endForwarding(disk: ProcFiles): Promise<void> {
   if (!await isRouter(disk)) await setForwarding(disk, "0");
 }
@@ -94,7 +95,7 @@ export async function isRouter(disk: Pick<Disk, "readFile">): Promise<boolean> {
   return fromUtf8(await disk.readFile(`${ipv4Settings}/ip_forward`)).trim() === "1";
 }
 
-/** On every link there is, and on those to come. */
+/** Sets forwarding on all existing interfaces, and as the default for new ones. */
 async function setForwarding(disk: ProcFiles, value: "0" | "1"): Promise<void> {
   for (const link of await disk.list(`${ipv4Settings}/conf`)) {
     if (link === "all") continue;
@@ -103,7 +104,7 @@ async function setForwarding(disk: ProcFiles, value: "0" | "1"): Promise<void> {
       if (fromUtf8(await disk.readFile(path)).trim() === value) continue;
       await writeFile(disk, path, utf8(value), {});
     } catch (error) {
-      // A link may have gone meanwhile.
+      // Ignore the error if the interface was deleted concurrently.
       if ((await disk.list(`${ipv4Settings}/conf`)).includes(link)) throw error;
     }
   }

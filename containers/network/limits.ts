@@ -1,7 +1,7 @@
-/** Every bound of pod networks. */
+/** The limits of pod networking. */
 
-/** Between questions who has an address, of which there are three. */
+/** The interval between ARP requests. The kernel sends three. */
 export const neighbourRetryMs = 100;
 
-/** How long a CNI plug-in may work for one pod. */
+/** The timeout of one CNI plug-in call. */
 export const pluginMs = 60_000;

@@ -4,8 +4,8 @@ import type { Range } from "./addresses.ts";
 import { type Attribute, encodeAttributes, encodeMessage, flags, u32 } from "./netlink.ts";
 
 /**
- * rtnetlink's messages for links, addresses and routes (rtnetlink(7), linux/if_link.h, linux/rtnetlink.h). Every one may be
- * sent again: what is already there is left or replaced. Links are known by indexes that the caller chooses.
+ * Builds rtnetlink messages for links, addresses and routes (rtnetlink(7), linux/if_link.h, linux/rtnetlink.h). Each is
+ * safe to resend: an existing object is kept or replaced. The caller chooses the interface indexes.
  */
 
 const messageTypes = {
@@ -26,14 +26,14 @@ const routeAttribute = { destination: 1, device: 4, gateway: 5 } as const;
 const internet = 2;
 const up = 1;
 
-/** Loopback's index, in every network. */
+/** The index of the loopback interface in every network namespace. */
 export const loopbackIndex = 1;
 
 export interface Link {
   readonly index: number;
-  /** Up to 15 letters. */
+  /** The interface name, at most 15 characters. */
   readonly name: string;
-  /** Six bytes. Fixed, so that no neighbour remembers a wrong one when an address gets another owner. */
+  /** The MAC address. It is deterministic, so ARP caches stay valid when an IP address is reassigned. */
   readonly hardwareAddress: Uint8Array;
 }
 
@@ -51,15 +51,15 @@ export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
 }
 
 /**
- * Creates a veth pair: `outer` on the host, `inner` in the sandbox. Fails with EEXIST when either is there: then
- * the address is still somebody's.
+ * Creates a veth pair with `outer` on the host and `inner` in the sandbox. Fails with EEXIST if either exists, which
+ * means that the pod address is still in use.
  */
 export function vethMessage(outer: Link, inner: Link, bridgeIndex?: number): Uint8Array<ArrayBuffer> {
   const master: Attribute[] = bridgeIndex === undefined ? [] : [[linkAttribute.master, bridgeIndex]];
   return pairMessage(outer, master, inner, [[linkAttribute.networkFd, sandboxNetworkFd]]);
 }
 
-/** Creates a veth pair whose ends are both on the host. Fails with EEXIST when either is there. */
+/** Creates a veth pair whose ends are both on the host. Fails with EEXIST if either exists. */
 export function hostVethMessage(one: Link, other: Link): Uint8Array<ArrayBuffer> {
   return pairMessage(one, [], other, []);
 }
@@ -82,7 +82,7 @@ function pairMessage(
   });
 }
 
-/** Creates a VXLAN device (RFC 7348) that learns nothing by itself. Fails with EEXIST when it exists. */
+/** Creates a VXLAN device (RFC 7348) with address learning disabled. Fails with EEXIST if it exists. */
 export function vxlanMessage(link: Link, { port, mtu }: { port: number; mtu: number }): Uint8Array<ArrayBuffer> {
   const vxlan = { id: 1, learning: 7, port: 15 } as const;
   return encodeMessage({
@@ -100,8 +100,8 @@ export function vxlanMessage(link: Link, { port, mtu }: { port: number; mtu: num
 }
 
 /**
- * A permanent entry of a link. In the `arp` table, `address` has this hardware address. In the `fdb` of a VXLAN device,
- * frames for the hardware address are sent to the host at `address`.
+ * Adds a permanent neighbour entry. In the `arp` table it maps `address` to the MAC address. In a VXLAN device's `fdb`
+ * it sends frames for the MAC address to the host at `address`.
  */
 export function neighbourEntryMessage(
   table: "arp" | "fdb",
@@ -136,13 +136,13 @@ export function forwardingMessage(index: number): Uint8Array<ArrayBuffer> {
   return familyMessage(index, [internet, [[settings, [[forwarding, 1]]]]]);
 }
 
-/** Enables proxy ARP: the machine answers on this link for addresses that it reaches by another. */
+/** Enables proxy ARP, so the host replies on this link for addresses that it routes through another. */
 export function proxyArpMessage(index: number): Uint8Array<ArrayBuffer> {
   const [settings, proxyArp] = [1, 3];
   return familyMessage(index, [internet, [[settings, [[proxyArp, 1]]]]]);
 }
 
-/** The link gives itself no IPv6 address when it is switched on. EAFNOSUPPORT where the kernel has no IPv6. */
+/** Disables automatic IPv6 addresses on a link. Fails with EAFNOSUPPORT if the kernel has no IPv6. */
 export function noIpv6Message(index: number): Uint8Array<ArrayBuffer> {
   const [internet6, addressMode, none] = [10, 8, 1];
   return familyMessage(index, [internet6, [[addressMode, Uint8Array.of(none)]]]);
@@ -158,8 +158,8 @@ function familyMessage(index: number, settings: Attribute): Uint8Array<ArrayBuff
 }
 
 /**
- * Makes a link send at once, whose other end was switched on after it: changing the length of its queue does. By itself it
- * would when the kernel has got round to it, and drop what a quick pod sends first.
+ * Activates a link's transmit queue immediately by changing its length. When the peer comes up after the link, the
+ * kernel activates the queue only after a delay, and would drop a pod's first packets.
  */
 export function startSendingMessage(index: number): Uint8Array<ArrayBuffer> {
   const queueLength = 13;
@@ -181,7 +181,7 @@ export function deleteLinkMessage(index: number): Uint8Array<ArrayBuffer> {
   });
 }
 
-/** `address` with the range that is reached through the link directly. @param peer the address at the other end of a veth pair */
+/** Adds an address and its on-link prefix. @param peer the address at the other end of a veth pair */
 export function addressMessage(index: number, { address, bits }: Range, peer = address): Uint8Array<ArrayBuffer> {
   const head = addressHead(index, bits);
   const broadcast = address.map((byte, i) => byte | 0xff >> Math.min(8, Math.max(0, bits - 8 * i)));
@@ -197,7 +197,7 @@ export function addressMessage(index: number, { address, bits }: Range, peer = a
   });
 }
 
-/** A /32 that the kernel removes after this time, unless the message is sent again. */
+/** Adds a /32 address that expires after `seconds`, unless the message is sent again. */
 export function expiringAddressMessage(index: number, address: Uint8Array, seconds: number): Uint8Array<ArrayBuffer> {
   const lifetimes = concatBytes([seconds, seconds, 0, 0].map((each) => u32(each))); // struct ifa_cacheinfo
   return encodeMessage({
@@ -224,8 +224,8 @@ function addressHead(index: number, bits: number): Uint8Array {
 }
 
 /**
- * How soon the link asks again who has an address. All are on this machine and answer in microseconds: a lost question
- * should not hold up a pod's first packet for a second, nor a packet for a pod that has gone its sender for three.
+ * Sets a link's ARP retransmit interval. All neighbours are local and reply in microseconds. With the default, a lost
+ * request delays a pod's first packet by 1 s, and sending to a deleted pod takes 3 s to fail.
  */
 export function neighbourMessage(index: number, retryMs: number): Uint8Array<ArrayBuffer> {
   const parameter = { link: 1, retryMs: 5, proxyDelayMs: 13 } as const;
@@ -245,11 +245,11 @@ export function neighbourMessage(index: number, retryMs: number): Uint8Array<Arr
 export type Route =
   & { readonly to: Range }
   & (
-    /** With `onLink`, the gateway is taken to be a neighbour on that link, whatever its address. */
+    /** With `onLink`, the gateway is treated as directly reachable on that link, whatever its address. */
     | { readonly kind: "gateway"; readonly gateway: Uint8Array; readonly onLink?: number }
-    /** Directly, by this link. */
+    /** The range is directly reachable on this link. */
     | { readonly kind: "link"; readonly index: number }
-    /** Every address of the range is this machine's own. */
+    /** Every address in the range is local to this host. */
     | { readonly kind: "local" }
     /** A sender to such a route gets an error at once. */
     | { readonly kind: "unreachable" }
@@ -263,7 +263,7 @@ export function routeMessage(route: Route): Uint8Array<ArrayBuffer> {
   });
 }
 
-/** ESRCH when there is none. */
+/** Deletes a route. Fails with ESRCH if it does not exist. */
 export function deleteRouteMessage(route: Route): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: messageTypes.deleteRoute,
@@ -316,6 +316,6 @@ function linkHead(index: number, state = 0): Uint8Array {
   const view = new DataView(head.buffer);
   view.setInt32(4, index, true);
   view.setUint32(8, state, true);
-  view.setUint32(12, state, true); // which flags are meant
+  view.setUint32(12, state, true); // ifi_change: the mask of flags to change.
   return head;
 }

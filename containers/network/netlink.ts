@@ -1,11 +1,11 @@
 import { emptyBytes, utf8 } from "../../base/bytes.ts";
 
 /**
- * Netlink messages as bytes (RFC 3549, linux/netlink.h). Numbers of the kernel's headers are in the machine's own order:
- * little-endian on every machine that Deno runs on.
+ * Encodes and decodes netlink messages (RFC 3549, linux/netlink.h). Header fields are in host byte order, which is
+ * little-endian on every platform that Deno supports.
  */
 
-/** `[type, value]`; a list nests, a number is an u32, a text ends with NUL. */
+/** A netlink attribute. An array value nests attributes, a number is a u32, and a string is NUL-terminated. */
 export type Attribute = readonly [type: number, value: AttributeValue];
 type AttributeValue = Uint8Array | string | number | readonly Attribute[];
 
@@ -13,25 +13,25 @@ const alignment = 4;
 const attributeHeaderBytes = 4;
 const messageHeaderBytes = 16;
 
-/** `NLM_F_*` */
+/** The `NLM_F_*` message flags. */
 export const flags = {
   request: 1,
   acknowledge: 4,
-  /** Takes the place of what is there. */
+  /** Replaces an existing object. */
   replace: 0x100,
-  /** Fails with EEXIST when it is there. */
+  /** Fails with EEXIST if the object exists. */
   exclusive: 0x200,
   /** In a request, this flag asks for all objects. */
   dump: 0x300,
   create: 0x400,
-  /** After the others, not before them. */
+  /** Adds the object at the end of the list instead of the start. */
   append: 0x800,
 } as const;
 
 export interface Message {
   readonly type: number;
   readonly flags: number;
-  /** The fixed part that the type asks for. */
+  /** The fixed-size header specific to the message type, such as struct ifinfomsg. */
   readonly head: Uint8Array;
   readonly attributes: readonly Attribute[];
   /** The byte order of numbers in attributes. Netfilter takes network order. */
@@ -54,7 +54,7 @@ export function encodeAttributes(
   attributes: readonly Attribute[],
   order: "host" | "network" = "host",
 ): Uint8Array<ArrayBuffer> {
-  // One buffer for all: one for each attribute was most of what thousands of rules cost.
+  // Encode into one buffer: with thousands of rules, an allocation per attribute would dominate the cost.
   const parts: (readonly [at: number, bytes: Uint8Array])[] = [];
   let end = 0;
   function place([type, value]: Attribute): void {
@@ -69,7 +69,7 @@ export function encodeAttributes(
       parts.push([end, payload]);
       end += payload.length;
     } else payload.forEach(place);
-    parts.push([start, u32(type << 16 | end - start)]); // its length is without what fills it up
+    parts.push([start, u32(type << 16 | end - start)]); // The length excludes the padding.
     end = aligned(end);
   }
   attributes.forEach(place);
@@ -83,17 +83,17 @@ export function u32(value: number, order: "host" | "network" = "host"): Uint8Arr
   return order === "host" ? bytes : bytes.reverse();
 }
 
-/** An answer that cannot be read, or that says no. */
+/** A malformed netlink response, or an error reported by the kernel. */
 export class NetlinkError extends Error {
   override readonly name = "NetlinkError";
 }
 
-/** Each message's type, and what follows its header. @throws {NetlinkError} */
+/** Splits a buffer into each message's type and payload. @throws {NetlinkError} */
 export function decodeMessages(bytes: Uint8Array): [type: number, body: Uint8Array][] {
   return split(bytes, messageHeaderBytes, (view, at) => [view.getUint32(at, true), view.getUint16(at + 4, true)]);
 }
 
-/** Values by type, which is without the two bits that tell of nesting and order. @throws {NetlinkError} */
+/** Decodes attributes into a map by type, masking off the nested and byte-order flags. @throws {NetlinkError} */
 export function decodeAttributes(bytes: Uint8Array = emptyBytes): Map<number, Uint8Array> {
   return new Map(
     split(bytes, attributeHeaderBytes, (view, at) => [view.getUint16(at, true), view.getUint16(at + 2, true) & 0x3fff]),

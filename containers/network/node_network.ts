@@ -1,7 +1,7 @@
 /**
- * A network namespace of a worker's own, for its hostNetwork pods. The kubelet and the proxy stay on the host, which keeps the
- * node's address, 10.S.W.1. The namespace has that address too, and a veth pair with 10.S.W.0. Connections to the node are
- * translated to 10.S.W.0 on the host and back to 10.S.W.1 inside, except for the ports that the host's processes serve.
+ * A worker's dedicated network namespace for its hostNetwork pods. The kubelet and proxy stay on the host, which keeps
+ * the node address 10.S.W.1. The namespace has that address too, plus 10.S.W.0 on a veth pair. Connections to the node
+ * are DNATed to 10.S.W.0 on the host and back to 10.S.W.1 inside, except on ports that host processes serve.
  */
 import type { NetworkCall } from "../launch/types.ts";
 import { parseRange } from "./addresses.ts";
@@ -34,10 +34,10 @@ export interface NodeNetworkConfig {
 }
 
 export interface NodeNetwork {
-  /** For the sandbox that holds the namespace. Fails with EEXIST while the link of an earlier one is there. */
+  /** The network calls for the namespace's sandbox. They fail with EEXIST while an earlier sandbox's link exists. */
   readonly calls: readonly NetworkCall[];
   removeLink(): Promise<void>;
-  /** Leads the node's address into the namespace. Idempotent. @param hostPorts which the proxy serves now, as well */
+  /** Forwards the node address into the namespace. Idempotent. @param hostPorts further ports kept for the proxy */
   forward(hostPorts: readonly number[]): Promise<void>;
 }
 
@@ -47,9 +47,9 @@ export function createNodeNetwork({ podCidr, servedPorts }: NodeNetworkConfig, {
   const range = parseRange(podCidr);
   const single = (bytes: Uint8Array<ArrayBuffer>) => ({ address: bytes, bits: 32 });
   const [inner, node] = [single(range.address.with(3, 0)), single(range.address.with(3, 1))];
-  /** How the namespace names the host's side of the node's address. No pod has it. */
+  /** The address at which the namespace reaches the node's ports on the host. No pod is given it. */
   const alias = single(range.address.with(3, 255));
-  /** The first address of the cluster, for which the host answers anyway: the node's own is local on both sides. */
+  /** The gateway is the cluster's first address, which the host owns. The node address is local on both sides. */
   const gateway = single(inner.address.with(2, 0));
   const link = ownLink(inner.address);
   const eth0 = { index: innerIndex, name: "eth0", hardwareAddress: hardwareAddress("sandbox", inner.address) };
@@ -108,7 +108,7 @@ export function createNodeNetwork({ podCidr, servedPorts }: NodeNetworkConfig, {
       routeCall(`set ${link.name} up`, linkUpMessage(link.index)),
       routeCall("route to the node", addressMessage(link.index, gateway, inner.address)),
       inside("start the transmit queue of eth0", startSendingMessage(innerIndex)),
-      // The first is the source of what the namespace sends.
+      // The first address added becomes the namespace's source address.
       ...[inner, node].map((each) =>
         inside(`add address ${each.address.join(".")} to eth0`, addressMessage(innerIndex, each))
       ),

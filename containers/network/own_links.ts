@@ -1,22 +1,22 @@
 import type { Link } from "./links.ts";
 
 /**
- * The machine's ends of what a cluster makes are known by their IP addresses: 10.64.1.7 is at sp-64-1-7, 10.64.1.1 at the
- * bridge sp-64-1. So a list of calls can name them before they are there.
+ * Derives the names and indexes of host-side interfaces from IP addresses: 10.64.1.7 is on sp-64-1-7, and 10.64.1.1 on
+ * the bridge sp-64-1. A system-call list can thus refer to them before they exist.
  */
 
 /** The names of all of Sauropod's links begin with this prefix. */
 export const linkPrefix = "sp-";
 
 /**
- * Names a cluster's /16 in its links and tables. The usual ranges, from 10.64, go by their second byte; others by both bytes
- * in hexadecimal, for a link's name holds 15 characters: 172.30.1.7 is at sp-ac1e-1-7.
+ * Returns the ID of a cluster's /16 in link and table names: the second octet for 10.64 and up, and otherwise two
+ * octets in hex (172.30.1.7 is on sp-ac1e-1-7), because link names are limited to 15 characters.
  */
 export function networkName([first = 0, second = 0]: Uint8Array): string {
-  return isUsual(first, second) ? String(second) : Uint8Array.of(first, second).toHex();
+  return isDefaultRange(first, second) ? String(second) : Uint8Array.of(first, second).toHex();
 }
 
-function isUsual(first: number, second: number): boolean {
+function isDefaultRange(first: number, second: number): boolean {
   return first === 10 && second >= 64;
 }
 
@@ -29,7 +29,7 @@ export function ownLink(address: Uint8Array): Link {
   };
 }
 
-/** Null for a link that is not a cluster's. */
+/** Returns the interface index for a link name, or null if it is not one of Sauropod's. */
 export function ownLinkIndex(name: string): number | null {
   const [, network, worker, host] = /^sp-(\d{1,3}|[\da-f]{4})-(\d{1,3})(?:-(\d{1,3}))?$/.exec(name) ?? [];
   if (network === undefined) return null;
@@ -39,22 +39,19 @@ export function ownLinkIndex(name: string): number | null {
 
 const bridgeHost = 1;
 
-/** The address in 31 bits: far above the indexes that the kernel gives by itself. */
+/** Packs an address into a 31-bit interface index, far above those that the kernel assigns. */
 function indexOf([first = 0, second = 0, worker = 0, host = 0]: Uint8Array): number {
-  return (isUsual(first, second) ? 0 : first % 127 + 1) << 24 | second << 16 | worker << 8 | host;
+  return (isDefaultRange(first, second) ? 0 : first % 127 + 1) << 24 | second << 16 | worker << 8 | host;
 }
 
-/**
- * Locally administered, and made of the IP address: an address keeps it whoever has it, so that no neighbour remembers the
- * one before.
- */
+/** Derives a locally administered MAC address from an IP address, so ARP caches stay valid when the IP is reused. */
 export function hardwareAddress(side: "host" | "sandbox", [a = 0, b = 0, c = 0, d = 0]: Uint8Array): Uint8Array {
   return Uint8Array.of(side === "host" ? 0x0a : 0x0e, 0x58, a, b, c, d);
 }
 
 /**
- * The VXLAN device of a cluster's /16, such as sp-x64. Its name does not begin as those of the cluster's pods do, so that the
- * cluster's rules treat it as they treat the host's own network. Its index is that of a worker 255, which never exists.
+ * Returns the VXLAN device of a cluster's /16, such as sp-x64. Its prefix differs from that of pod links, so the
+ * cluster's rules treat it as an external interface. Its index is that of the non-existent worker 255.
  */
 export function tunnelLink(address: Uint8Array): Omit<Link, "hardwareAddress"> {
   const [first = 0, second = 0] = address;
@@ -64,10 +61,7 @@ export function tunnelLink(address: Uint8Array): Omit<Link, "hardwareAddress"> {
   };
 }
 
-/**
- * Returns the VXLAN tunnel's UDP port, such as 8564 for 10.64. Each cluster has its own, so that its rules decide who
- * may send there.
- */
+/** Returns the VXLAN UDP port, such as 8564 for 10.64. It is unique per cluster, so each can filter its senders. */
 export function tunnelPort([, second = 0]: Uint8Array): number {
   return 8500 + second;
 }

@@ -13,7 +13,7 @@ import {
 } from "./links.ts";
 import { hardwareAddress, tunnelLink, tunnelPort } from "./own_links.ts";
 
-/** Ethernet's 1500 less VXLAN's headers. Where the host's own link carries less, the kernel lowers the path MTU. */
+/** Ethernet's 1500 bytes minus the VXLAN overhead. On a link with a smaller MTU, the kernel lowers the path MTU. */
 const tunnelMtu = 1450;
 
 /** A route to the pods of another host. */
@@ -34,14 +34,14 @@ export async function addPeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDe
 
 /** This host's end of its tunnels. */
 export interface TunnelEnd {
-  /** The address by which the other hosts know this one. */
+  /** The address at which the other hosts reach this host. */
   readonly machine: string;
-  /** The address of one of its nodes. The host's own packets come from it, so that responses take the tunnel too. */
+  /** The address of one of this host's nodes. It is the host's source address, so replies use the tunnel too. */
   readonly nodeAddress: string | undefined;
 }
 
 /**
- * Adds a route by VXLAN, for a host behind a router. That host must do the same. It is idempotent.
+ * Adds a VXLAN route to a host behind a router, which must add the reverse route. It is idempotent.
  * @throws {LaunchError} EOPNOTSUPP if the kernel has no VXLAN, EADDRINUSE if the port is taken
  */
 export async function addTunnelRoute(
@@ -51,7 +51,7 @@ export async function addTunnelRoute(
 ): Promise<void> {
   const to = parseRange(peer.podCidr);
   const gateway = ipv4Bytes(peer.machine);
-  // Hardware addresses follow from the hosts' addresses, so nothing has to be learnt or exchanged.
+  // MAC addresses are derived from the hosts' IP addresses, so no learning or exchange is needed.
   const link = { ...tunnelLink(to.address), hardwareAddress: hardwareAddress("host", ipv4Bytes(own.machine)) };
   const { index, name } = link;
   const entry = { index, address: gateway, hardwareAddress: hardwareAddress("host", gateway) };
@@ -70,7 +70,7 @@ export async function addTunnelRoute(
   ]);
 }
 
-/** Removes the route, of either kind. It is idempotent. */
+/** Removes a direct or VXLAN route. It is idempotent. */
 export async function removePeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
   await launcher.changeNetwork([callFor(peer, removal, deleteRouteMessage)]);
 }

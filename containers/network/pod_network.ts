@@ -47,7 +47,7 @@ export interface PodNetwork {
   readonly nodeAddress: string;
   /** The pod CIDR. Its first two addresses are reserved. */
   readonly podCidr: string;
-  /** The CNI plug-ins that connect a sandbox once it exists. Without them, `callsFor` does that. */
+  /** The CNI plug-ins that connect a sandbox after it is created. Without them, `callsFor` connects it. */
   readonly plugins?: PodPlugins;
   /**
    * Returns the calls for {@linkcode SandboxSpec.network}, which set up loopback, eth0 with this address and a default

@@ -3,8 +3,8 @@ import type { Range } from "./addresses.ts";
 import { type Attribute, encodeMessage, flags, u32 } from "./netlink.ts";
 
 /**
- * nftables as netlink messages (linux/netfilter/nf_tables.h): one table of one cluster, made anew as a whole. Whatever a rule
- * says besides, it says it of the cluster's own addresses, so that no other traffic of the machine is touched.
+ * Encodes nftables rules as netlink messages (linux/netfilter/nf_tables.h). A cluster's table is always replaced as a
+ * whole. Rules match the cluster's own addresses, so other host traffic is unaffected.
  */
 
 const subsystem = 10;
@@ -24,14 +24,14 @@ export const messageTypes = {
 const batch = { begin: 0x10, end: 0x11 } as const;
 const internet = 2;
 
-/** The hooks of netfilter by number, and at which priority a chain of this kind belongs there. */
+/** The netfilter hooks, with the number, priority and chain type used for each. */
 export const hooks = {
-  /** Where addresses and ports of receivers are translated: of what comes in, and of what begins here. */
+  /** DNAT happens in `prerouting` for incoming packets, and in `output` for locally generated ones. */
   prerouting: { number: 0, priority: -100, type: "nat" },
   output: { number: 3, priority: -100, type: "nat" },
   input: { number: 1, priority: 0, type: "filter" },
   forward: { number: 2, priority: 0, type: "filter" },
-  /** Where addresses of senders are translated. */
+  /** SNAT happens here. */
   postrouting: { number: 4, priority: 100, type: "nat" },
 } as const;
 
@@ -40,14 +40,11 @@ export interface Rule {
   readonly expressions: readonly Attribute[];
 }
 
-/**
- * The whole table in one transaction: the old one, if there is one, is replaced by this. Connections that are open keep
- * what they were given.
- */
+/** Atomically replaces a table, or creates it. Established connections keep their NAT mappings. */
 export function replaceTableMessage(table: string, rules: readonly Rule[]): Uint8Array<ArrayBuffer> {
   const chains = new Set(rules.map((rule) => rule.hook));
   return transaction([
-    // Deleting fails when there is none, adding never does.
+    // dropTable adds the table before deleting it, because deleting a missing table fails.
     ...dropTable(table),
     [messageTypes.newTable, [[1, table]]],
     ...[...chains].map((hook): Change => {
@@ -61,7 +58,7 @@ export function replaceTableMessage(table: string, rules: readonly Rule[]): Uint
   ]);
 }
 
-/** Also when there is none. */
+/** Deletes tables, ignoring those that do not exist. */
 export function deleteTableMessage(...tables: string[]): Uint8Array<ArrayBuffer> {
   return transaction(tables.flatMap(dropTable));
 }
@@ -73,14 +70,14 @@ export function dropTable(table: string): Change[] {
 }
 
 /**
- * All or nothing. Only the last change asks for an acknowledgement, and what went wrong is told in the order of the
- * changes: so the first answer is that of the whole.
+ * Encodes changes as one atomic batch. Only the last requests an acknowledgement and errors are reported in order, so
+ * the first response gives the outcome of the whole batch.
  */
 export function transaction(changes: readonly Change[]): Uint8Array<ArrayBuffer> {
   return batchOf(changes.map((change, i) => encodeChange(change, i === changes.length - 1 ? flags.acknowledge : 0)));
 }
 
-/** Encoded changes as one transaction. */
+/** Wraps encoded changes in the begin and end messages of a batch. */
 export function batchOf(changes: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   const edge = (type: number) =>
     encodeMessage({ type, flags: flags.request, head: Uint8Array.of(0, 0, 0, subsystem), attributes: [] });
@@ -97,7 +94,7 @@ export function encodeChange([type, attributes]: Change, moreFlags = 0): Uint8Ar
   });
 }
 
-// Expressions, which a rule evaluates one after the other until one does not hold. Values pass through register 1.
+// The register through which a rule's expressions pass values. They are evaluated in order until one fails.
 
 export const register = 1;
 
@@ -112,7 +109,7 @@ export function compare(operator: number, value: Uint8Array): Attribute {
   return expression("cmp", [[1, register], [2, operator], [3, [[1, value]]]]);
 }
 
-/** The packet's sender or receiver is (or is not) of this range. */
+/** Matches packets whose source or destination address is inside or outside a range. */
 export function address(side: "from" | "to", is: "in" | "outside", range: Range): Attribute[] {
   const mask = range.address.map((_, i) => 0xff00 >> Math.min(8, Math.max(0, range.bits - 8 * i)) & 0xff);
   const networkHeader = 1;
@@ -124,19 +121,19 @@ export function address(side: "from" | "to", is: "in" | "outside", range: Range)
   ];
 }
 
-/** The packet begins a connection. */
+/** Matches packets that start a connection (`ct state new`). */
 export function beginsConnection(): Attribute[] {
   const [state, isNew] = [0, 8];
   return connectionHas(state, isNew);
 }
 
-/** The packet belongs to a connection that has been answered, or tells of an error of one. */
+/** Matches packets of known connections (`ct state established,related`). */
 export function continuesConnection(): Attribute[] {
   const [state, established, related] = [0, 2, 4];
   return connectionHas(state, established | related);
 }
 
-/** The connection was given another receiver than it asked for. */
+/** Matches connections whose destination was translated (`ct status dnat`). */
 export function wasRedirected(): Attribute[] {
   const [status, receiverTranslated] = [2, 0x20];
   return connectionHas(status, receiverTranslated);
@@ -156,31 +153,31 @@ function connectionHas(key: number, anyOfBits: number): Attribute[] {
   ];
 }
 
-/** The packet is for a socket that listens at every address of the machine. */
+/** Matches packets for a socket that is bound to the wildcard address. */
 export function forAnyAddressSocket(): Attribute[] {
   const wildcardKey = 2;
   return [expression("socket", [[1, wildcardKey], [2, register]]), compare(equal, Uint8Array.of(1))];
 }
 
-/** The packet came by a link whose name begins otherwise; with a NUL at the end: that has another name. */
+/** Matches packets whose input interface name does not start with `prefix`. A trailing NUL compares the full name. */
 export function fromOtherLinks(prefix: string): Attribute[] {
   const incomingName = 6;
   return [expression("meta", [[1, register], [2, incomingName]]), compare(different, utf8(prefix))];
 }
 
-/** The packet leaves by a link whose name begins otherwise. */
+/** Matches packets whose output interface name does not start with `prefix`. */
 export function toOtherLinks(prefix: string): Attribute[] {
   const outgoingName = 7;
   return [expression("meta", [[1, register], [2, outgoingName]]), compare(different, utf8(prefix))];
 }
 
-/** The packet came, or leaves, by a link whose name begins so. */
+/** Matches packets whose input or output interface name starts with `prefix`. */
 export function byLinks(side: "from" | "to", prefix: string): Attribute[] {
   const nameKey = side === "from" ? 6 : 7;
   return [expression("meta", [[1, register], [2, nameKey]]), compare(equal, utf8(prefix))];
 }
 
-/** The sender is told at once that nobody listens: by TCP's own means, because ICMP is sent once a second only. */
+/** Returns rules that reject matching packets. TCP gets a reset, because ICMP is limited to one per second. */
 export function refusals(hook: Rule["hook"], conditions: readonly Attribute[]): Rule[] {
   const refusal = { byIcmp: 0, byReset: 1, portUnreachable: 3 } as const;
   const byReset = expression("reject", [[1, refusal.byReset], [2, Uint8Array.of(0)]]);
@@ -195,12 +192,12 @@ export function drop(): Attribute[] {
   return verdict(0);
 }
 
-/** No later rule of this chain is asked. */
+/** Accepts the packet, skipping the rest of the chain. */
 export function accept(): Attribute[] {
   return verdict(1);
 }
 
-/** That chain is asked, and then the next rule of this one. */
+/** Evaluates another chain, then continues with the next rule. */
 export function jump(chain: string): Attribute[] {
   return verdict(-3, [2, chain]);
 }
@@ -229,10 +226,10 @@ export function toUdpPort(port: number): Attribute[] {
   ];
 }
 
-/** The packet goes to another port of the same address: `port ^ bit`. */
+/** Returns rules that rewrite the destination port to `port ^ bit`. */
 export function flipPort(hook: Rule["hook"], conditions: readonly Attribute[], bit: number): Rule[] {
   const transportHeader = 2;
-  const toReceiver = 1;
+  const destinationNat = 1;
   const expressions = [
     expression("payload", [[1, register], [2, transportHeader], [3, 2], [4, 2]]),
     expression("bitwise", [
@@ -242,33 +239,33 @@ export function flipPort(hook: Rule["hook"], conditions: readonly Attribute[], b
       [4, [[1, Uint8Array.of(0xff, 0xff)]]],
       [5, [[1, Uint8Array.of(bit >> 8, bit & 0xff)]]],
     ]),
-    expression("nat", [[1, toReceiver], [2, internet], [5, register]]),
+    expression("nat", [[1, destinationNat], [2, internet], [5, register]]),
   ];
   return (["TCP", "UDP"] as const).map((protocol) => {
     return { hook, expressions: [...conditions, ...ofProtocol(protocol), ...expressions] };
   });
 }
 
-/** Connections go to this port of this address instead, by TCP alone. */
+/** Returns a rule that DNATs matching TCP connections to an address and port. */
 export function redirect(hook: Rule["hook"], conditions: readonly Attribute[], to: Uint8Array, port: number): Rule {
-  const toReceiver = 1;
+  const destinationNat = 1;
   const portRegister = 2;
   const load = (into: number, value: Uint8Array) => expression("immediate", [[1, into], [2, [[1, value]]]]);
-  const nat = expression("nat", [[1, toReceiver], [2, internet], [3, register], [5, portRegister]]);
+  const nat = expression("nat", [[1, destinationNat], [2, internet], [3, register], [5, portRegister]]);
   const target = [load(register, to), load(portRegister, Uint8Array.of(port >> 8, port & 0xff)), nat];
   return { hook, expressions: [...conditions, ...ofProtocol("TCP"), ...target] };
 }
 
-/** Connections go to this address instead, at the same port. */
+/** DNATs connections to an address, keeping the port. */
 export function translateTo(to: Uint8Array): Attribute[] {
-  const toReceiver = 1;
+  const destinationNat = 1;
   return [
     expression("immediate", [[1, register], [2, [[1, to]]]]),
-    expression("nat", [[1, toReceiver], [2, internet], [3, register]]),
+    expression("nat", [[1, destinationNat], [2, internet], [3, register]]),
   ];
 }
 
-/** The packet leaves with the machine's own address. */
+/** Rewrites the source address to the host's. */
 export function masquerade(): Attribute[] {
   return [expression("masq", [])];
 }

@@ -1,6 +1,6 @@
 /**
- * One side of `cluster_link_test.ts`, in its own network namespace. It sends random bytes to the other side, which returns
- * them, and it returns the other side's. argv: the test's directory, the second byte of its own range, and of the other's.
+ * One side of `cluster_link_test.ts`, run in its own network namespace. Each side sends random bytes and echoes the
+ * other's. Arguments: the test directory, then the second octet of this side's range and of the peer's.
  */
 import assert from "node:assert/strict";
 import { equalBytes } from "../../base/bytes.ts";

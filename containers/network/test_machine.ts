@@ -1,4 +1,4 @@
-/** The machine of machine_network_test.ts: run in a network namespace of its own. */
+/** The part of machine_network_test.ts that runs in its own network namespace. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { createDisk } from "../../platform/deno/disk.ts";
 import { until } from "../../platform/deno/test_wait.ts";
@@ -18,10 +18,7 @@ const outside = "203.0.113.1";
 const machine = "203.0.113.2";
 const link = (index: number, name: string) => ({ index, name, hardwareAddress: Uint8Array.of(2, 0, 0, 0, 0, index) });
 
-/**
- * Starts a host beyond the machine's default route. It would answer for the cluster's addresses if a packet ever leaked
- * to it.
- */
+/** Starts a host behind the default route. It responds on the cluster's addresses, so leaked packets are detected. */
 async function runOutside({ launcher, directory }: TestWorld) {
   const [bridge, cable, inner] = [link(50, "uplink0"), link(51, "cable0"), link(52, "eth0")];
   await launcher.changeNetwork([
@@ -92,7 +89,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   await serve(beyond.pid);
   equal(await onceServing(outside), machine);
 
-  // Without the unreachable route a packet for a pod that is not there leaves the machine; with it none does, at any time.
+  // A packet for a non-existent pod leaks out of the host until the unreachable route is added.
   equal(await askFromMachine("10.64.3.4"), machine);
   await shared.addUnreachableRoutes();
   await rejects(askFromMachine("10.64.3.4"));
@@ -115,7 +112,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   equal(await ask(first, outside), machine, "the world outside sees the machine");
   equal(await ask(beyond.pid, "10.64.1.7"), "", "the world outside begins no connection with a pod");
 
-  // A pod of a version that put pods on the bridge, which outlives an upgrade.
+  // Simulates a pod that an earlier release attached to the bridge and that has survived an upgrade.
   const [port, eth0] = [link(60, "old0"), link(61, "eth0")];
   const old = await launcher.runSandbox(sandboxSpec(`${directory}/old`, {
     network: [
@@ -130,7 +127,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   await onceServing("10.64.1.9");
   equal(await ask(old.pid, "10.64.1.7"), "10.64.1.9");
 
-  // A Service and a program that listens at every address of the machine may have the same port.
+  // A Service may use the same port as a host program that is bound to the wildcard address.
   const says = (text: string) => () => new Response(`\n${text}`);
   const anywhere = Deno.serve({ hostname: "0.0.0.0", port: 8080, onListen() {} }, says("program"));
   const exact = Deno.serve({ hostname: "10.64.240.9", port: listenPort(8080), onListen() {} }, says("service"));
@@ -165,7 +162,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   await withPeers();
   equal(await ask(beyond.pid, "10.64.1.7"), "");
 
-  // A host behind a router. Its end of the tunnel is made by iproute2, and its link carries less than the usual MTU.
+  // Simulates a host behind a router, with its tunnel end set up by iproute2 and a reduced MTU.
   const peer = { machine: "198.51.100.7", podCidr: "10.64.9.0/24" };
   await inNetworkOf(
     beyond.pid,
@@ -192,7 +189,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   await removePeerRoute(peer, { launcher });
   ok(!(await readGatewayRoutes(disk)).some(({ to }) => to.address[2] === 9));
 
-  // Another firewall of the machine that drops forwarded packets is noticed.
+  // A host firewall that drops forwarded packets is detected.
   const test = () => findFirewall({ ...cluster, directory: `${directory}/firewall`, marks: {} }, { launcher, disk });
   equal(await test(), null);
   const dropped = [{ hook: "forward", expressions: drop() }] as const;

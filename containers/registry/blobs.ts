@@ -16,15 +16,15 @@ interface Upload {
   readonly file: DiskFile;
   readonly hash: Hash;
   sizeBytes: number;
-  /** Requests of one upload follow each other; a second at once is refused. */
+  /** Whether a request is writing to this upload. Concurrent requests are rejected. */
   busy: boolean;
 }
 
-/** Contents by digest, and those on their way here. */
+/** The registry's blobs by digest, and the uploads in progress. */
 export class Blobs {
   readonly #parts: BlobParts;
   readonly #directory: string;
-  /** In the order of their last request. */
+  /** The open uploads, least recently used first. */
   readonly #uploads = new Map<string, Upload>();
 
   constructor(parts: BlobParts, directory: string) {
@@ -40,7 +40,7 @@ export class Blobs {
     return (await this.#parts.disk.stat(this.#pathOf(digest)))?.size ?? null;
   }
 
-  /** The bytes from `start` up to `end`. */
+  /** Streams a blob's bytes from `start` up to `end`. */
   read(digest: Digest, start: number, end: number): AsyncGenerator<Uint8Array> {
     return readPieces(this.#parts.disk, this.#pathOf(digest), start, end);
   }
@@ -49,14 +49,14 @@ export class Blobs {
     await this.#parts.disk.remove(this.#pathOf(digest));
   }
 
-  /** Removes what is not in `kept`, half of an upload included: before anybody is served. */
+  /** Removes all blobs that are not in `kept`, and partial uploads. It must run before requests are served. */
   async sweep(kept: ReadonlySet<Digest>): Promise<void> {
     for (const name of await this.#parts.disk.list(this.#directory)) {
       if (!kept.has(`sha256:${name}`)) await this.#parts.disk.remove(`${this.#directory}/${name}`);
     }
   }
 
-  /** @return what the upload is called from now on */
+  /** Starts an upload and returns its ID. */
   async begin(): Promise<string> {
     const [oldest] = this.#uploads.size >= maxUploads ? this.#uploads.keys() : [];
     if (oldest !== undefined) await this.abandon(oldest);
@@ -80,7 +80,7 @@ export class Blobs {
     return upload;
   }
 
-  /** @param from where the client believes it is; null: it does not say */
+  /** Appends to an upload and returns its new size. @param from the offset that the client specified, if any */
   async append(id: string, from: number | null, body: AsyncIterable<Uint8Array>): Promise<number> {
     const upload = this.#upload(id);
     if (from !== null && from !== upload.sizeBytes) {
@@ -99,7 +99,7 @@ export class Blobs {
     }
   }
 
-  /** @param expected null: whatever it has */
+  /** Completes an upload. @param expected the required digest, or null to accept any */
   async finish(id: string, expected: Digest | null): Promise<Digest> {
     const upload = this.#upload(id);
     this.#uploads.delete(id);

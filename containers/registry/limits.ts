@@ -1,10 +1,10 @@
 /** The largest manifest that can be pushed, as in distribution's registry. */
 export const maxManifestBytes = 4 * 1024 * 1024;
 
-/** Begun and not ended. The one that has been quiet the longest gives way to another. */
+/** The maximum number of open uploads. Beyond it, the least recently used one is evicted. */
 export const maxUploads = 100;
 
-/** In one answer, unless a client asks for fewer. */
+/** The default and maximum page size of list responses. */
 export const maxListed = 1000;
 
 /** The longest repository name. It becomes a file name, with up to four more characters. */

@@ -3,8 +3,8 @@ import { isLoopback } from "../images/remote/hosts.ts";
 import { RegistryError } from "./errors.ts";
 
 /**
- * Keeps web pages away from a registry without authentication. A page can send a POST to 127.0.0.1, which carries an Origin,
- * or point its own name there (DNS rebinding), which shows in the Host. docker, skopeo and containerd send no Origin.
+ * Protects an unauthenticated registry from web pages. It rejects requests with an Origin header (cross-site POSTs to
+ * 127.0.0.1) or a non-loopback Host (DNS rebinding). Docker, Skopeo and containerd send no Origin.
  */
 export function localOnly(handler: HttpHandler): HttpHandler {
   return async (request, context) => {

@@ -14,8 +14,8 @@ const repositoryPattern = new RegExp(`^${component}(?:/${component})*$`);
 const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 
 /**
- * A registry that speaks distribution's protocol to whoever reaches it: docker, podman, skopeo, containerd and this
- * project's own nodes push and pull. It asks nobody who he is: listen where only friends are.
+ * Creates a handler for the OCI distribution API, usable by Docker, Podman, Skopeo, containerd and Sauropod's nodes. It
+ * has no authentication, so serve it only on a trusted address.
  */
 export async function createRegistry(parts: BlobParts, { directory }: { directory: string }): Promise<HttpHandler> {
   for (const name of ["blobs", "repositories"]) await parts.disk.mkdir(`${directory}/${name}`);
@@ -45,7 +45,7 @@ class Registry {
     this.#repositories = repositories;
   }
 
-  /** Removes blobs that no manifest names any more. */
+  /** Removes blobs that no manifest references. */
   async sweep(): Promise<void> {
     const kept = new Set<Digest>();
     for (const name of await this.#repositories.names()) {
@@ -63,7 +63,7 @@ class Registry {
 
   async answer(request: Request): Promise<Response> {
     const url = new URL(request.url);
-    const path = url.pathname; // nothing that has a name here needs to be escaped
+    const path = url.pathname; // Valid names need no percent-decoding.
     if (path === "/v2/" || path === "/v2") return Response.json({});
     if (path === "/v2/_catalog") return await this.#catalog(url);
     const match = /^\/v2\/(.+?)\/(?:(tags)\/list|(manifests|blobs\/uploads|blobs)\/([^/]*))$/.exec(path);
@@ -78,12 +78,12 @@ class Registry {
   }
 
   async #catalog(url: URL): Promise<Response> {
-    return listed(url, await this.#repositories.names(), (repositories) => ({ repositories }));
+    return pagedResponse(url, await this.#repositories.names(), (repositories) => ({ repositories }));
   }
 
   async #tags(name: string, url: URL): Promise<Response> {
     const repository = await this.#repositories.read(name) ?? unknownName(name);
-    return listed(url, Object.keys(repository.tags).sort(), (tags) => ({ name, tags }));
+    return pagedResponse(url, Object.keys(repository.tags).sort(), (tags) => ({ name, tags }));
   }
 
   async #manifest(request: Request, name: string, reference: string): Promise<Response> {
@@ -183,7 +183,7 @@ class Registry {
 
   async #beginUpload(request: Request, name: string, query: URLSearchParams): Promise<Response> {
     const mounted = query.get("mount");
-    // All repositories share their blobs: what any of them has need not be sent again.
+    // Blobs are shared by all repositories, so any stored blob can be mounted without an upload.
     if (isDigest(mounted) && await this.#blobs.sizeOf(mounted) !== null) return created(name, mounted);
     const id = await this.#blobs.begin();
     if (!query.has("digest")) return uploading(name, id, 0, 202);
@@ -230,8 +230,8 @@ function without<T>(
   return Object.fromEntries(Object.entries(record).filter(([key, value]) => !isGone(key, value)));
 }
 
-/** A page of a list, and where the next one is (`n`, `last`). */
-function listed(url: URL, all: readonly string[], body: (page: readonly string[]) => unknown): Response {
+/** Returns the page of a list selected by the `n` and `last` parameters, with a Link header to the next one. */
+function pagedResponse(url: URL, all: readonly string[], body: (page: readonly string[]) => unknown): Response {
   const last = url.searchParams.get("last") ?? "";
   const count = Math.min(Number(url.searchParams.get("n") ?? maxListed) || 0, maxListed);
   const rest = all.filter((each) => each > last);

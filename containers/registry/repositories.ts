@@ -12,7 +12,7 @@ export interface Repository {
 
 const nothing: Repository = { tags: {}, manifests: {} };
 
-/** A small file a repository, replaced as a whole; changes of one wait for each other. */
+/** Stores each repository in one small file, which is replaced atomically. Updates are serialized. */
 export class Repositories {
   readonly #disk: Disk;
   readonly #directory: string;
@@ -23,7 +23,7 @@ export class Repositories {
     this.#directory = directory;
   }
 
-  /** No name has a plus. */
+  /** Returns a repository's file. `+` can replace `/`, because it is not valid in names. */
   #pathOf(name: string): string {
     return `${this.#directory}/${name.replaceAll("/", "+")}`;
   }
@@ -37,10 +37,10 @@ export class Repositories {
   async read(name: string): Promise<Repository | null> {
     const path = this.#pathOf(name);
     if (await this.#disk.stat(path) === null) return null;
-    return JSON.parse(fromUtf8(await this.#disk.readFile(path))) as Repository; // written below, and never in parts
+    return JSON.parse(fromUtf8(await this.#disk.readFile(path))) as Repository; // Written atomically by `update`.
   }
 
-  /** One without manifests goes. */
+  /** Updates a repository, and deletes it if no manifest remains. */
   async update(name: string, change: (repository: Repository) => Repository): Promise<void> {
     await this.#mutex.run(async () => {
       const after = change(await this.read(name) ?? nothing);

@@ -1,6 +1,6 @@
-/** The kernel's constants, by the prefix that they have in its headers. All are the same on both processors. */
+/** Kernel constants, grouped by their prefix in the headers. They are identical on x86_64 and aarch64. */
 
-/** Where a path that is not absolute begins: the working directory. */
+/** The directory descriptor that stands for the working directory. */
 export const AT_FDCWD = -100;
 /**
  * The resolve flags of openat2. NO_SYMLINKS forbids links in the path; BENEATH allows those that stay below its start.
@@ -23,7 +23,7 @@ export const O = {
   PATH: 0o10000000,
 } as const;
 
-/** Kinds of files, for `mknodat`. */
+/** File types for `mknodat`. */
 export const S = { IFIFO: 0o010000, IFCHR: 0o020000 } as const;
 
 export const MS = {
@@ -85,7 +85,7 @@ export const LINUX_CAPABILITY_VERSION_3 = 0x20080522;
 export const AF = { UNIX: 1, INET: 2, NETLINK: 16, PACKET: 17 } as const;
 export const SOCK = { STREAM: 1, DGRAM: 2, RAW: 3, CLOEXEC: 0o2000000 } as const;
 export const SOL_SOCKET = 1;
-/** Also while connections of an earlier listener rest. */
+/** Allows binding while an earlier listener's connections are in TIME_WAIT. */
 export const SO_REUSEADDR = 2;
 export const SO_LINGER = 13;
 export const SO_RCVTIMEO = 20;
@@ -95,12 +95,12 @@ export const SOL_IP = 0;
 /** This socket option gives a connection's destination before nftables redirected it. */
 export const SO_ORIGINAL_DST = 80;
 
-/** Requests to terminals, for `ioctl`. */
+/** Terminal `ioctl` requests. */
 export const TIOC = { SCTTY: 0x540e, SWINSZ: 0x5414, SPTLCK: 0x40045431, GPTPEER: 0x5441 } as const;
 
 export const FUTEX = { WAIT_PRIVATE: 128, WAKE_PRIVATE: 1 | 128, CMP_REQUEUE_PRIVATE: 4 | 128 } as const;
 
-/** Capabilities without CAP_, each at its number. */
+/** Capability names without the CAP_ prefix, indexed by number. */
 export const capabilityNames: readonly string[] = [
   "CHOWN",
   "DAC_OVERRIDE",

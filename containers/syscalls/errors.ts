@@ -1,4 +1,4 @@
-/** The kernel's error numbers, from 1 on, each at its place (asm-generic/errno.h); 41 and 58 are not used. */
+/** The errno names in numeric order, starting at 1 (asm-generic/errno.h). 41 and 58 are unused. */
 const names = (
   "EPERM ENOENT ESRCH EINTR EIO ENXIO E2BIG ENOEXEC EBADF ECHILD EAGAIN ENOMEM EACCES EFAULT ENOTBLK " +
   "EBUSY EEXIST EXDEV ENODEV ENOTDIR EISDIR EINVAL ENFILE EMFILE ENOTTY ETXTBSY EFBIG ENOSPC ESPIPE " +
@@ -14,12 +14,12 @@ const names = (
   "EKEYREVOKED EKEYREJECTED EOWNERDEAD ENOTRECOVERABLE ERFKILL EHWPOISON"
 ).split(" ");
 
-/** `ENOENT` for 2; the number itself for one that has no name. */
+/** Returns an errno's name, such as `ENOENT` for 2, or the number as a string if it is unknown. */
 export function errorName(errno: number): string {
   return names[errno - 1] ?? String(errno);
 }
 
-/** 2 for `ENOENT`; 0 for what is no error's name. */
+/** Returns the errno for a name, such as 2 for `ENOENT`, or 0 if the name is unknown. */
 export function errorNumber(name: string): number {
   return names.indexOf(name) + 1;
 }

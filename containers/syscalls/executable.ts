@@ -3,13 +3,13 @@ import { firstRowAddress, machineCode } from "./machine_code.ts";
 import type { Processor } from "./numbers.ts";
 import { Call, encode } from "./program.ts";
 
-/** Where a list lies that the boot program has mapped, and how large it may be. */
+/** The address at which the boot program maps a list, and the list's maximum size. */
 export const listAddress = 0x3000_0000;
 export const maxListBytes = 16 * 1024 * 1024;
 
 /**
- * The one program file there is: it maps the file `list` of its working directory, and goes on there. That what is done
- * changes while the program does not has a reason: a file that runs somewhere cannot be written (ETXTBSY).
+ * Builds the boot program, which maps the file `list` in its working directory and jumps to it. Lists are separate from
+ * the executable because a running executable cannot be overwritten (ETXTBSY).
  */
 export function bootProgram(processor: Processor): Uint8Array {
   const [read, write, isPrivate, isFixed] = [1, 2, 2, 16];
@@ -24,10 +24,7 @@ export function bootProgram(processor: Processor): Uint8Array {
 const segmentAddresses = { code: 0x1000_0000, data: 0x2000_0000 } as const;
 const codeOffset = 0x100;
 
-/**
- * An executable file (ELF) that carries out the list. Its whole content is mapped twice: once to run, once to be written
- * to.
- */
+/** Builds an ELF executable that runs a list. The whole file is mapped twice: once executable and once writable. */
 export function executable(calls: readonly Call[], processor: Processor): Uint8Array {
   const code = machineCode(processor);
   const rows = encode(calls, firstRowAddress, processor);
@@ -36,28 +33,28 @@ export function executable(calls: readonly Call[], processor: Processor): Uint8A
   const view = new DataView(file.buffer);
 
   file.set([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1]); // ELF, 64 bits, little-endian, version 1
-  view.setUint16(16, 2, true); // executable
+  view.setUint16(16, 2, true); // e_type: ET_EXEC
   view.setUint16(18, processor === "x86_64" ? 62 : 183, true);
   view.setUint32(20, 1, true);
-  view.setBigUint64(24, BigInt(segmentAddresses.code + codeOffset), true); // entry
-  view.setBigUint64(32, 64n, true); // program headers
-  view.setUint16(52, 64, true); // bytes of this header
-  view.setUint16(54, 56, true); // of a program header
-  view.setUint16(56, 2, true); // how many
-  view.setUint16(58, 64, true); // of a section header: there are none
+  view.setBigUint64(24, BigInt(segmentAddresses.code + codeOffset), true); // e_entry
+  view.setBigUint64(32, 64n, true); // e_phoff
+  view.setUint16(52, 64, true); // e_ehsize
+  view.setUint16(54, 56, true); // e_phentsize
+  view.setUint16(56, 2, true); // e_phnum
+  view.setUint16(58, 64, true); // e_shentsize (there are no sections)
 
   const segments = [
-    { address: segmentAddresses.code, access: 5 }, // to be read and run
-    { address: segmentAddresses.data, access: 6 }, // to be read and written
+    { address: segmentAddresses.code, access: 5 }, // PF_R | PF_X
+    { address: segmentAddresses.data, access: 6 }, // PF_R | PF_W
   ];
   for (const [index, { address, access }] of segments.entries()) {
     const at = 64 + 56 * index;
-    view.setUint32(at, 1, true); // to be loaded
+    view.setUint32(at, 1, true); // PT_LOAD
     view.setUint32(at + 4, access, true);
     view.setBigUint64(at + 16, BigInt(address), true);
     view.setBigUint64(at + 32, BigInt(file.length), true);
     view.setBigUint64(at + 40, BigInt(file.length), true);
-    view.setBigUint64(at + 48, 0x10000n, true); // the largest page there is
+    view.setBigUint64(at + 48, 0x10000n, true); // p_align: the largest page size
   }
   file.set(code, codeOffset);
   file.set(rows, rowsOffset);

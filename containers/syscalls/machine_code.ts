@@ -1,24 +1,27 @@
 /**
- * The only machine code in the project: a loop that carries out a table of system calls. Each row says which call it is,
- * where its six arguments are read from, where its result is written to, and which row comes next. What the rows are is
- * TypeScript's affair (program.ts), and so is everything that containers are.
+ * The project's only machine code: a loop that executes a table of system calls. Each row gives the call number, the
+ * addresses of its six arguments and its result, and the next row. All container logic is in the TypeScript that
+ * generates the rows (program.ts).
  *
- *     row:  +0 number of the call   +8 ... +48 addresses of the arguments   +56 address for the result
- *           +64 next row after an error   +72 after a zero   +80 after more than zero
+ * A row's layout:
+ * - +0: the call number
+ * - +8 to +48: the addresses of the arguments
+ * - +56: the address for the result
+ * - +64, +72, +80: the next row after a negative, zero and positive result
  */
 import type { Processor } from "./numbers.ts";
 
 export const rowBytes = 88;
-/** Where the first row lies. */
+/** The address of the first row. */
 export const firstRowAddress = 0x2000_0200;
 
-/** An instruction's bytes, and what they say. */
+/** An instruction's bytes in hex, and its assembly text. */
 export type Instruction = readonly [bytes: string, text: string];
 
-/** rbx is the row. The kernel keeps it, as every register but rax, rcx and r11. */
+/** The x86_64 loop. rbx points to the current row; a system call clobbers only rax, rcx and r11. */
 const x86: readonly Instruction[] = [
   ["bb 00 02 00 20", "mov ebx, 0x20000200"],
-  ["48 8b 03", "mov rax, [rbx]"], // here the loop begins
+  ["48 8b 03", "mov rax, [rbx]"], // start of the loop
   ["48 8b 7b 08", "mov rdi, [rbx+8]"],
   ["48 8b 3f", "mov rdi, [rdi]"],
   ["48 8b 73 10", "mov rsi, [rbx+16]"],
@@ -34,19 +37,19 @@ const x86: readonly Instruction[] = [
   ["0f 05", "syscall"],
   ["48 8b 4b 38", "mov rcx, [rbx+56]"],
   ["48 89 01", "mov [rcx], rax"],
-  ["48 8b 4b 50", "mov rcx, [rbx+80]"], // more than zero, unless
+  ["48 8b 4b 50", "mov rcx, [rbx+80]"], // next row for a positive result
   ["48 85 c0", "test rax, rax"],
-  ["48 0f 44 4b 48", "cmove rcx, [rbx+72]"], // it is zero
-  ["48 0f 48 4b 40", "cmovs rcx, [rbx+64]"], // or less: an error
+  ["48 0f 44 4b 48", "cmove rcx, [rbx+72]"], // for zero
+  ["48 0f 48 4b 40", "cmovs rcx, [rbx+64]"], // for an error
   ["48 89 cb", "mov rbx, rcx"],
   ["eb b4", "jmp -76"],
 ];
 
-/** x19 is the row. The kernel keeps every register but x0. */
+/** The aarch64 loop. x19 points to the current row; a system call clobbers only x0. */
 const arm: readonly Instruction[] = [
   ["13 00 a4 d2", "movz x19, 0x2000, lsl 16"],
   ["13 40 80 f2", "movk x19, 0x200"],
-  ["68 02 40 f9", "ldr x8, [x19]"], // here the loop begins
+  ["68 02 40 f9", "ldr x8, [x19]"], // start of the loop
   ["60 06 40 f9", "ldr x0, [x19+8]"],
   ["00 00 40 f9", "ldr x0, [x0]"],
   ["61 0a 40 f9", "ldr x1, [x19+16]"],

@@ -1,6 +1,6 @@
 import { utf8 } from "../../base/bytes.ts";
 
-/** Hands out places, one after the other, and keeps what is written there. */
+/** A bump allocator that builds the memory image of a list. */
 export class Memory {
   readonly #base: number;
   #view = new DataView(new ArrayBuffer(1 << 16));
@@ -9,12 +9,12 @@ export class Memory {
   readonly #constants = new Map<number | bigint, number>();
   readonly #arrays = new Map<object, number>();
 
-  /** @param base its address */
+  /** @param base the address at which the image will be mapped */
   constructor(base: number) {
     this.#base = base;
   }
 
-  /** @return an address that 8 divides */
+  /** Allocates `length` bytes and returns their 8-byte-aligned address. */
   reserve(length: number): number {
     const at = this.#length;
     this.#length += Math.ceil(length / 8) * 8;
@@ -26,7 +26,7 @@ export class Memory {
     return this.#base + at;
   }
 
-  /** Eight bytes, the lowest first. */
+  /** Writes a 64-bit little-endian integer. */
   write(address: number, value: number | bigint): void {
     const at = address - this.#base;
     if (typeof value === "bigint") return this.#view.setBigUint64(at, BigInt.asUintN(64, value), true);
@@ -35,7 +35,7 @@ export class Memory {
   }
 
   constant(value: number | bigint): number {
-    return remembered(this.#constants, value, () => {
+    return internAddress(this.#constants, value, () => {
       const address = this.reserve(8);
       this.write(address, value);
       return address;
@@ -44,16 +44,16 @@ export class Memory {
 
   text(text: string): number {
     if (text.includes("\0")) throw new RangeError(`A text for the kernel has a zero in it: ${JSON.stringify(text)}`);
-    return remembered(this.#texts, text, () => this.#put(utf8(`${text}\0`)));
+    return internAddress(this.#texts, text, () => this.#put(utf8(`${text}\0`)));
   }
 
   bytes(bytes: Uint8Array): number {
-    return remembered(this.#arrays, bytes, () => this.#put(bytes));
+    return internAddress(this.#arrays, bytes, () => this.#put(bytes));
   }
 
-  /** @param identity what the same words are known by */
+  /** Stores an array of 64-bit words and returns its address. @param identity the key that deduplicates arrays */
   words<Word>(identity: object, words: readonly Word[], valueOf: (word: Word) => number | bigint): number {
-    return remembered(this.#arrays, identity, () => {
+    return internAddress(this.#arrays, identity, () => {
       const address = this.reserve(8 * words.length);
       for (const [index, word] of words.entries()) this.write(address + 8 * index, valueOf(word));
       return address;
@@ -71,6 +71,6 @@ export class Memory {
   }
 }
 
-function remembered<Key>(places: Map<Key, number>, key: Key, place: () => number): number {
+function internAddress<Key>(places: Map<Key, number>, key: Key, place: () => number): number {
   return places.getOrInsertComputed(key, () => place());
 }

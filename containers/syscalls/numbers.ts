@@ -1,4 +1,4 @@
-/** The two kinds of processor that Linux containers commonly run on, by the names that `uname -m` has for them. */
+/** The supported CPU architectures, named as by `uname -m`. */
 export type Processor = "x86_64" | "aarch64";
 
 /** The system calls that lists are made of. The kernel's tables: arch/x86/entry/syscalls/syscall_64.tbl, asm-generic/unistd.h. */

@@ -4,12 +4,10 @@ const names = (
   "SIGPWR SIGSYS"
 ).split(" ");
 
-/** As C libraries count them, which keep the first two real-time signals for themselves. */
+/** The range of real-time signals as C libraries define it; they reserve the first two. */
 const realTime = { SIGRTMIN: 34, SIGRTMAX: 64 } as const;
 
-/**
- * The number of a signal as images and pods name it: `SIGTERM`, `TERM`, `15`, `SIGRTMIN+3`. Null when there is none.
- */
+/** Parses a signal such as `SIGTERM`, `TERM`, `15` or `SIGRTMIN+3` into its number. Returns null if invalid. */
 export function signalNumber(name: string): number | null {
   if (/^\d+$/.test(name)) return Number(name) >= 1 && Number(name) <= realTime.SIGRTMAX ? Number(name) : null;
   const full = name.startsWith("SIG") ? name : `SIG${name}`;

@@ -99,7 +99,7 @@ export class Steps {
     const shared = CLONE.VM | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD | CLONE.SYSVSEM;
     const clone = this.must(label, "clone", shared, 0, 0, 0, 0);
     work();
-    const done = this.may("getpid"); // its non-zero result is the futex word
+    const done = this.may("getpid"); // This non-zero result is the futex word that `join` waits on.
     this.may("futex", addressOf(done), FUTEX.WAKE_PRIVATE, 1);
     this.may("exit", 0);
     clone.next.more = this.may("getpid");

@@ -1,6 +1,6 @@
 /**
- * Reads and carries out the few instructions that machine_code.ts is made of, by the processors' manuals (Intel SDM volume
- * 2, Arm ARM C6.2), so that both kinds of machine code are tested on any machine.
+ * An emulator for the few instructions in machine_code.ts, so that both architectures can be tested on any host. It
+ * follows Intel SDM volume 2 and Arm ARM C6.2.
  */
 import type { Processor } from "./numbers.ts";
 
@@ -10,7 +10,7 @@ type Operation =
   | { readonly kind: "load"; readonly to: string; readonly base: string; readonly offset: number }
   | { readonly kind: "store"; readonly from: string; readonly base: string; readonly offset: number }
   | { readonly kind: "copy"; readonly to: string; readonly from: string }
-  /** Remembers whether it is zero or less. */
+  /** Sets the zero and negative flags from a register. */
   | { readonly kind: "test"; readonly register: string }
   | {
     readonly kind: "when";
@@ -143,16 +143,16 @@ export function decodeArm(code: Uint8Array, at: number): Decoded {
   throw new Error(`Unknown instruction at ${at}`);
 }
 
-/** Where a kernel finds a call's number and arguments, and leaves its result. */
+/** The system-call convention: the registers for the number, arguments and result, and those clobbered. */
 const callRegisters = {
   x86_64: { number: "rax", args: ["rdi", "rsi", "rdx", "r10", "r8", "r9"], result: "rax", lost: ["rcx", "r11"] },
   aarch64: { number: "x8", args: ["x0", "x1", "x2", "x3", "x4", "x5"], result: "x0", lost: [] },
 } as const;
 
-/** Null ends the run. */
+/** A fake kernel that returns a system call's result, or null to stop the emulator. */
 export type Kernel = (number: number, args: readonly bigint[]) => bigint | null;
 
-/** Runs `code` over the memory that begins at `base`, one instruction after the other. */
+/** Emulates `code`, with `memory` mapped at the address `base`. */
 export function run(code: Uint8Array, processor: Processor, memory: Uint8Array, base: number, kernel: Kernel): void {
   const registers = new Map<string, bigint>();
   const view = new DataView(memory.buffer, memory.byteOffset);

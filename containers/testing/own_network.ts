@@ -1,15 +1,15 @@
 /**
- * For tests that make bridges, pods and clusters of them: they run in a network namespace of their own, so that nothing
- * they send can leave the machine, and nothing that they make is left on it.
+ * Runs tests that create bridges, pods or clusters in a separate network namespace, so that their traffic cannot leave
+ * the host and nothing is left behind.
  */
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 
-/** Set to "own" in a process that has its network namespace already. */
+/** Set to "own" in a process that already runs in its own network namespace. */
 export const ownNetworkVariable = "SAUROPOD_TEST_NETWORK";
 
 const isRoot = Deno.uid() === 0;
 
-/** The arguments of `unshare` that run a command in a new network namespace, and without root in a user namespace. */
+/** Returns the `unshare` arguments to run a command in a new network namespace, plus a user namespace if not root. */
 export function unshareArgs(...command: readonly string[]): string[] {
   const user = isRoot ? [] : ["--map-root-user", "--mount"];
   return [...user, "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...command];
@@ -24,8 +24,8 @@ function skipReason(): string | null {
 }
 
 /**
- * Runs the tests that `define` makes in another Deno process, in a new network namespace.
- * @param file `import.meta.url` of the caller, whose other tests belong into another file
+ * Runs the tests that `define` registers in another Deno process, in a new network namespace.
+ * @param file the caller's `import.meta.url`; that file must contain no other tests
  */
 export function inOwnNetwork(file: string, define: () => void): void {
   if (Deno.env.get(ownNetworkVariable) === "own") define();
@@ -52,7 +52,7 @@ function testInChild(file: string, reason: string | null): void {
   });
 }
 
-/** `deno test` also exits with 0 when a module or a test calls `Deno.exit(0)`, and the tests after it never ran. */
+/** Returns whether `deno test` ran all tests. Exit code 0 is not proof, since a test may call `Deno.exit(0)`. */
 export function ranToItsEnd(output: string): boolean {
   return /^ok \| \d+ passed/m.test(output) && !/^(note|warning) .*called `?Deno\.exit\(/m.test(output);
 }

@@ -4,11 +4,11 @@ const root = new URL("../..", import.meta.url).pathname;
 
 export interface ReadableCopy {
   readonly deno: string;
-  /** Where a file of the checkout is in the copy. */
+  /** Maps a path in the checkout to its path in the copy. */
   pathOf(original: string): string;
 }
 
-/** Deno and the sources, for a test that runs them as another user: the checkout may lie where only its owner can go. */
+/** Copies Deno and the sources for a test that runs as another user, who may be unable to read the checkout. */
 export async function readableCopy(home: string): Promise<ReadableCopy> {
   const names = [...Deno.readDirSync(root)].map(({ name }) => name).filter((name) => !name.startsWith("."));
   await copyInto(`${home}/sources`, names.map((name) => root + name));
@@ -19,7 +19,7 @@ export async function readableCopy(home: string): Promise<ReadableCopy> {
   };
 }
 
-/** Under their own names; as hard links where the file system allows. */
+/** Copies paths into a directory, using hard links where the file system allows. */
 export async function copyInto(directory: string, paths: readonly string[]): Promise<void> {
   await Deno.mkdir(directory, { recursive: true });
   const run = (...flags: string[]) => new Deno.Command("cp", { args: [...flags, ...paths, directory] }).output();

@@ -12,7 +12,7 @@ export interface AddressPool {
 /** The number of reserved addresses: the network address and the gateway. */
 const reserved = 2;
 
-/** @param cidr `127.64.16.0/24`; throws RangeError for anything else */
+/** @param cidr an IPv4 CIDR such as `127.64.16.0/24` @throws {RangeError} if it is invalid */
 export function createAddressPool(cidr: string): AddressPool {
   const { first, last } = parseIpv4Range(cidr) ?? { first: 0, last: 0 };
   const size = last - first + 1;
@@ -30,7 +30,7 @@ export function createAddressPool(cidr: string): AddressPool {
         used.add(offset);
         return formatIpv4(first + offset);
       }
-      const usable = size - 1 - reserved; // the last is the broadcast address
+      const usable = size - 1 - reserved; // The last address is the broadcast address.
       for (let tried = 0; tried < usable; tried++) {
         const candidate = next;
         next = next + 1 >= size - 1 ? reserved : next + 1;

@@ -20,15 +20,15 @@ export interface Rejection {
 }
 
 /**
- * Whether `node` takes `pod` beside `others` (those that run or have been admitted), whoever sent it here. The reasons and
- * words are the kubelet's own: `OutOfcpu`, `NodeAffinity`, `NodePorts`, ... @see upstream's GeneralPredicates
+ * Checks whether `pod` fits on the node alongside the running and admitted `others`. Returns null, or a rejection with
+ * upstream's reason, such as `OutOfcpu`, `NodeAffinity` or `NodePorts`. @see upstream's GeneralPredicates
  */
 export function admit(
   pod: Readonly<Pod>,
   others: readonly Readonly<Pod>[],
   node: Readonly<Node>,
 ): Rejection | null {
-  return outOfResources(pod, others, node.status?.allocatable ?? {}) ?? unfit(pod, others, node);
+  return outOfResources(pod, others, node.status?.allocatable ?? {}) ?? checkPredicates(pod, others, node);
 }
 
 function outOfResources(
@@ -42,8 +42,7 @@ function outOfResources(
   for (const name of [...requests.keys()].sort()) {
     const wanted = requests.get(name);
     if (wanted === undefined || wanted.nanos <= 0n) continue;
-    // An extended resource that the node does not advertise may be counted for the whole cluster, so the node does not
-    // refuse it.
+    // An extended resource that the node does not advertise may be managed cluster-wide, so it is not checked.
     if (allocatable[name] === undefined && name.includes("/")) continue;
     const total = parseQuantity(allocatable[name] ?? "0");
     let used: Quantity = quantityFromInteger(0);
@@ -64,7 +63,7 @@ function outOf(resource: string, requested: number, used: number, capacity: numb
   return { reason: `OutOf${resource}`, message: `Node didn't have enough resource: ${resource}, ${amounts}` };
 }
 
-function unfit(pod: Readonly<Pod>, others: readonly Readonly<Pod>[], node: Readonly<Node>): Rejection | null {
+function checkPredicates(pod: Readonly<Pod>, others: readonly Readonly<Pod>[], node: Readonly<Node>): Rejection | null {
   if (!matchesRequired(compileAffinity(pod), node)) {
     return failed("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
   }
@@ -75,7 +74,7 @@ function unfit(pod: Readonly<Pod>, others: readonly Readonly<Pod>[], node: Reado
       return failed("NodePorts", "node(s) didn't have free ports for the requested pod ports");
     }
   }
-  // One that the node's own files describe is nobody else's to send away.
+  // Static pods are exempt from taints.
   if (isStaticPod(pod)) return null;
   if (findUntoleratedTaint(node.spec?.taints, pod.spec?.tolerations, ["NoExecute"]) === undefined) return null;
   return failed("TaintToleration", "node(s) had taints that the pod didn't tolerate");

@@ -1,23 +1,23 @@
 import { type Backoff, nextDelayMs } from "../../base/backoff.ts";
 
-/** One key's back-off, as client-go's flowcontrol.Backoff keeps it. Milliseconds. */
+/** The back-off state of one key, as in client-go's flowcontrol.Backoff. */
 export interface CrashBackoff {
   delayMs: number;
   lastUpdateMs: number;
 }
 
-/** After twice the longest wait without a failure, the next failure counts as the first. */
+/** Returns whether the back-off resets, which it does after twice the maximum delay without a failure. */
 function expired(entry: CrashBackoff, eventMs: number, limits: Backoff): boolean {
   return eventMs - entry.lastUpdateMs > 2 * limits.maxMs;
 }
 
-/** When a retry of what failed at `eventMs` may begin; `eventMs` itself when there is nothing to wait for. */
+/** Returns the earliest retry time for a failure at `eventMs`, or `eventMs` itself if there is no back-off. */
 export function retryAt(entry: CrashBackoff | undefined, eventMs: number, limits: Backoff): number {
   if (entry === undefined || expired(entry, eventMs, limits)) return eventMs;
   return eventMs + entry.delayMs;
 }
 
-/** The entry after another retry: 10 s, 20 s, 40 s, ... up to the maximum. */
+/** Returns the entry for the next retry. The delay doubles (10 s, 20 s, 40 s) up to the maximum. */
 export function nextBackoff(
   entry: CrashBackoff | undefined,
   eventMs: number,
@@ -28,7 +28,7 @@ export function nextBackoff(
   return { delayMs: nextDelayMs(limits, fresh ? undefined : entry.delayMs), lastUpdateMs: nowMs };
 }
 
-/** A duration in Go's words: `10s`, `1m20s`, `5m0s`, `1.5s`, `200ms`. */
+/** Formats a duration as Go does: `10s`, `1m20s`, `5m0s`, `1.5s`, `200ms`. */
 export function goDuration(ms: number): string {
   if (ms === 0) return "0s";
   if (ms < 1000) return `${Math.round(ms * 1000) / 1000}ms`;

@@ -2,7 +2,7 @@ import type { Container, ContainerRestartRule, Pod, PodSpec } from "../../api/ge
 import { controllerOf, isSidecar } from "../../api/pods.ts";
 import type { ObservedContainer, ObservedPod, ObservedSandbox } from "./types.ts";
 
-/** The newest instance of the container by that name. */
+/** Returns the newest instance of the named container. */
 export function latestOf(observed: ObservedPod, name: string): ObservedContainer | undefined {
   let latest: ObservedContainer | undefined;
   for (const each of observed.containers) {
@@ -11,7 +11,7 @@ export function latestOf(observed: ObservedPod, name: string): ObservedContainer
   return latest;
 }
 
-/** The instance before the newest. */
+/** Returns the instance that preceded `latest`. */
 export function previousOf(observed: ObservedPod, latest: ObservedContainer): ObservedContainer | undefined {
   let previous: ObservedContainer | undefined;
   for (const each of observed.containers) {
@@ -25,7 +25,7 @@ export function currentSandbox(observed: ObservedPod): ObservedSandbox | undefin
   return observed.sandboxes.find((sandbox) => sandbox.state === "ready");
 }
 
-/** `name_namespace(uid)`, as the kubelet names pods in messages. */
+/** Formats a pod as `name_namespace(uid)`, as in upstream's kubelet messages. */
 export function podText(pod: Readonly<Pod>): string {
   return `${pod.metadata?.name}_${pod.metadata?.namespace}(${pod.metadata?.uid})`;
 }
@@ -36,7 +36,8 @@ function restartPolicyOf(spec: Readonly<PodSpec>): "Always" | "OnFailure" | "Nev
 }
 
 /**
- * Whether a container that ended with this code starts again: by its own rules, its own policy, or the pod's.
+ * Returns whether a container restarts after this exit code. Its restart rules are checked first, then its own policy,
+ * then the pod's.
  * @see KEP-5307
  */
 export function restartsAfter(spec: Readonly<PodSpec>, container: Readonly<Container>, exitCode: number): boolean {
@@ -57,14 +58,14 @@ function ruleMatches({ exitCodes }: ContainerRestartRule, exitCode: number): boo
   return exitCodes.operator === "In" ? listed : exitCodes.operator === "NotIn" && !listed;
 }
 
-/** Whether the container is there to do something and end: before the others, or in a Job's pod. */
+/** Returns whether the container runs to completion: it is a non-sidecar init container, or belongs to a Job. */
 export function runsToItsEnd(pod: Readonly<Pod>, name: string): boolean {
   const init = pod.spec?.initContainers?.find((each) => each.name === name);
   if (init !== undefined) return !isSidecar(init);
   return controllerOf(pod.metadata)?.kind === "Job";
 }
 
-/** Whether any of the ordinary containers has ever been made: then the init containers are behind us. */
+/** Returns whether initialization is over, which is the case once any regular container has been created. */
 export function pastInit(spec: Readonly<PodSpec>, observed: ObservedPod): boolean {
   const names = new Set((spec.containers ?? []).map((container) => container.name));
   return observed.containers.some((each) => names.has(each.name));

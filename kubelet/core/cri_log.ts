@@ -1,20 +1,20 @@
 import { utf8 } from "../../base/bytes.ts";
 
-/** CRI's log format: `2016-10-06T00:17:09.669794202Z stdout F text`; P marks a line that goes on. */
+/** The CRI log format is `2016-10-06T00:17:09.669794202Z stdout F text`, with P instead of F for a partial line. */
 export type LogStream = "stdout" | "stderr";
 
 const lineFeed = 10;
 
-/** RFC 3339 with nanoseconds; milliseconds are what the clock has. */
+/** Formats a time as RFC 3339 with nanoseconds, padding the clock's milliseconds with zeros. */
 export function logTime(nowMs: number): string {
   return new Date(nowMs).toISOString().replace("Z", "000000Z");
 }
 
 /**
- * Turns raw output into CRI lines.
- * @param final the output has ended: what is left without a line feed is written too, as partial
- * @param maxLineBytes longer lines are cut into partial ones
- * @returns the lines, and how many bytes of `raw` they took
+ * Converts raw output into CRI log lines.
+ * @param final whether the output has ended, so that an unterminated last line is written as partial
+ * @param maxLineBytes longer lines are split into partial lines
+ * @returns the lines, and the number of bytes consumed from `raw`
  */
 export function formatLog(
   raw: Uint8Array,
@@ -47,17 +47,17 @@ export function formatLog(
 
 export interface LogLine {
   readonly timeMs: number;
-  /** As written, up to nanoseconds. */
+  /** The timestamp as written in the log, with up to nanosecond precision. */
   readonly time: string;
   readonly stream: LogStream;
-  /** With its line feed, unless it is partial. */
+  /** The message, including its newline unless the line is partial. */
   readonly text: Uint8Array;
 }
 
 const space = 32;
 const header = new TextDecoder();
 
-/** One line of a CRI log, its line feed included; null when it is not one. */
+/** Parses one CRI log line, including its newline. Returns null if it is malformed. */
 export function parseLogLine(line: Uint8Array): LogLine | null {
   const first = line.indexOf(space);
   const second = first < 0 ? -1 : line.indexOf(space, first + 1);
@@ -67,6 +67,6 @@ export function parseLogLine(line: Uint8Array): LogLine | null {
   const stream = header.decode(line.subarray(first + 1, second));
   const timeMs = Date.parse(time);
   if ((stream !== "stdout" && stream !== "stderr") || Number.isNaN(timeMs)) return null;
-  const partial = line[second + 1] === 80; // P
+  const partial = line[second + 1] === 80; // ASCII "P"
   return { timeMs, time, stream, text: line.subarray(third + 1, partial ? line.length - 1 : line.length) };
 }

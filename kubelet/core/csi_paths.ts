@@ -1,12 +1,12 @@
 /**
- * Drivers' manifests take for granted that a kubelet's directory is /var/lib/kubelet. Here several workers share a machine,
- * so each has a directory for drivers, which pods see under that name.
+ * The kubelet directory that CSI driver manifests assume. Several workers share one host, so each has its own directory
+ * for drivers, which pods see at this path.
  */
 export const usualRoot = "/var/lib/kubelet";
 
 export const driverDirectories = ["plugins", "plugins_registry", "pods"] as const;
 
-/** Where a path that a driver's pod names lies on the machine. @param root the worker's directory for drivers */
+/** Maps a hostPath of a driver's pod to its real location. @param root the worker's directory for drivers */
 export function hostPathOf(path: string, root: string): string {
   if (!`${path}/`.startsWith(`${usualRoot}/`)) return path;
   const rest = path.slice(usualRoot.length);

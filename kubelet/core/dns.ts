@@ -10,24 +10,24 @@ export interface DnsSettings {
 export interface DnsSources {
   /** The addresses of the cluster's DNS service; empty if the cluster has no DNS. */
   readonly clusterServers: readonly string[];
-  /** `cluster.local` */
+  /** The cluster's DNS domain, such as `cluster.local`. */
   readonly clusterDomain: string;
   /** The node's own resolv.conf. */
   readonly host: DnsSettings;
 }
 
-/** An event that the choice is worth. */
+/** A warning event raised while building a pod's DNS settings. */
 export interface DnsWarning {
   readonly reason: "MissingClusterDNS" | "DNSConfigForming";
   readonly message: string;
 }
 
-/** The API's bounds, which the C library once had. */
+/** The API's limits, which derive from historical libc limits. */
 const maxServers = 3;
 const maxSearches = 32;
 const maxSearchCharacters = 2048;
 
-/** Reads resolv.conf as resolvers do: the last `search` line counts, options add up. */
+/** Parses resolv.conf as resolvers do: the last `search` line wins, and options accumulate. */
 export function parseResolvConf(text: string): DnsSettings {
   const servers: string[] = [];
   let searches: string[] = [];
@@ -50,7 +50,7 @@ export function formatResolvConf({ servers, searches, options }: DnsSettings): s
   return lines.map((line) => `${line}\n`).join("");
 }
 
-/** `dnsPolicy` and `dnsConfig` worked out. @param text the pod's name, for messages */
+/** Computes a pod's DNS settings from `dnsPolicy` and `dnsConfig`. @param text the pod's name, for messages */
 export function podDns(
   pod: Readonly<Pod>,
   text: string,
@@ -90,7 +90,7 @@ function unique(texts: readonly string[]): string[] {
   return [...new Set(texts)];
 }
 
-/** One of a name: `ndots:2` of the pod replaces `ndots:5`. */
+/** Merges options by name, so the pod's `ndots:2` replaces `ndots:5`. */
 function mergeOptions(before: readonly string[], added: readonly string[]): string[] {
   const byName = new Map<string, string>();
   for (const option of [...before, ...added]) byName.set(option.split(":")[0] ?? "", option);

@@ -1,6 +1,6 @@
 import type { Container, EnvVar, Pod, Service } from "../../api/gen/types.ts";
 
-/** ConfigMaps and Secrets by name, in the pod's namespace; values as texts. A name that is not there does not exist. */
+/** The inputs of a container's environment. The maps hold decoded data by name and omit missing objects. */
 export interface EnvSources {
   readonly configMaps: ReadonlyMap<string, Readonly<Record<string, string>>>;
   readonly secrets: ReadonlyMap<string, Readonly<Record<string, string>>>;
@@ -9,7 +9,7 @@ export interface EnvSources {
   readonly podIP: string;
   readonly hostIP: string;
   readonly nodeName: string;
-  /** `limits.cpu` and so on, as text after the divisor; null when it cannot be told. */
+  /** Returns a resource field such as `limits.cpu`, scaled by the divisor, or null if it cannot be resolved. */
   readonly resource: (container: Readonly<Container>, resource: string, divisor: string) => string | null;
 }
 
@@ -33,8 +33,8 @@ export function envReferences(container: Readonly<Container>): { configMaps: str
 }
 
 /**
- * The container's environment: services first, then envFrom, then env; later entries win and may use earlier ones as
- * `$(NAME)`.
+ * Builds a container's environment from Service variables, then envFrom, then env. Later entries override earlier ones
+ * and may refer to them as `$(NAME)`.
  */
 export function buildEnv(pod: Readonly<Pod>, container: Readonly<Container>, sources: EnvSources): EnvResult {
   const env: Record<string, string> = Object.create(null);
@@ -91,7 +91,7 @@ function valueOf(
   return { message: `couldn't find key ${ref.key} in ${named} ${pod.metadata?.namespace}/${ref.name}` };
 }
 
-/** A downward API field as text; null when there is no such field. */
+/** Returns a downward API field as text, or null if the path is unknown. */
 export function fieldValue(
   pod: Readonly<Pod>,
   path: string,
@@ -129,12 +129,12 @@ export function fieldValue(
   }
 }
 
-/** `key="value"` lines, sorted by key, as downward API files hold maps. */
+/** Formats a map as sorted `key="value"` lines, as in downward API files. */
 function mapText(map: Readonly<Record<string, string>> | undefined): string {
   return Object.keys(map ?? {}).sort().map((key) => `${key}=${JSON.stringify(map?.[key] ?? "")}`).join("\n");
 }
 
-/** `$(NAME)` becomes its value, `$$` becomes `$`, an unknown name stays as written. */
+/** Expands `$(NAME)` to its value and `$$` to `$`. Unknown names are left unchanged. */
 export function expand(text: string, env: Readonly<Record<string, string>>): string {
   return text.replace(/\$(?:\$|\(([^)]*)\))/g, (match, name: string | undefined) => {
     if (name === undefined) return "$";
@@ -142,13 +142,13 @@ export function expand(text: string, env: Readonly<Record<string, string>>): str
   });
 }
 
-/** As {@linkcode expand}, but null when a name is unknown. */
+/** Like {@linkcode expand}, but returns null if a name is unknown. */
 export function expandStrictly(text: string, env: Readonly<Record<string, string>>): string | null {
   const names = [...text.matchAll(/\$(?:\$|\(([^)]*)\))/g)].flatMap(([, name]) => name === undefined ? [] : [name]);
   return names.every((name) => Object.hasOwn(env, name)) ? expand(text, env) : null;
 }
 
-/** The Docker-links style variables of the services a pod may see. */
+/** Returns the Docker-links-style variables for the Services that are visible to a pod. */
 function serviceEnv(pod: Readonly<Pod>, services: readonly Readonly<Service>[]): Record<string, string> {
   const env: Record<string, string> = {};
   const links = pod.spec?.enableServiceLinks ?? true;

@@ -1,17 +1,17 @@
 import type { HostAlias, Pod } from "../../api/gen/types.ts";
 
-/** The kernel's bound on a host name. */
+/** The kernel's limit on the length of a hostname. */
 const maxHostname = 64;
 
 export interface PodNames {
   /** The host name that the containers see. */
   readonly hostname: string;
-  /** The first part of it, and the domain below which the cluster's DNS knows the pod; "": none. */
+  /** The unqualified hostname. `domain` is the pod's DNS domain, or "" if it has none. */
   readonly short: string;
   readonly domain: string;
 }
 
-/** @throws RangeError when the pod wants a full name that is longer than the kernel takes */
+/** Returns a pod's hostname and domain. @throws RangeError if its FQDN hostname exceeds the kernel's limit */
 export function podNames(pod: Readonly<Pod>, clusterDomain: string): PodNames {
   const { hostname, hostnameOverride, subdomain = "", setHostnameAsFQDN } = pod.spec ?? {};
   if (hostnameOverride) return { hostname: hostnameOverride, short: hostnameOverride, domain: "" };
@@ -28,7 +28,7 @@ export function podNames(pod: Readonly<Pod>, clusterDomain: string): PodNames {
   return { hostname: full, short, domain };
 }
 
-/** The /etc/hosts of a pod that has a network of its own. Conformance tests compare it to the letter. */
+/** Builds /etc/hosts for a pod with its own network. Conformance tests compare the exact text. */
 export function managedHosts(ips: readonly string[], names: PodNames, aliases: readonly HostAlias[]): string {
   const own = names.domain === "" ? names.short : `${names.short}.${names.domain}\t${names.short}`;
   return [
@@ -44,7 +44,7 @@ export function managedHosts(ips: readonly string[], names: PodNames, aliases: r
   ].join("\n") + aliasLines(aliases);
 }
 
-/** That of a pod in the node's network: the node's own, and the aliases. */
+/** Builds /etc/hosts for a hostNetwork pod: the node's file plus the pod's host aliases. */
 export function nodeHosts(ofNode: string, aliases: readonly HostAlias[]): string {
   return `# Kubernetes-managed hosts file (host network).\n${ofNode}${aliasLines(aliases)}`;
 }

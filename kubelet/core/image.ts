@@ -4,7 +4,7 @@ export { type ImageName, parseImage } from "../../base/image_name.ts";
 
 export type PullPolicy = "Always" | "IfNotPresent" | "Never";
 
-/** The policy of a container; absent means Always for `:latest`, IfNotPresent otherwise, as the API defaults it. */
+/** Returns the pull policy. As in the API, it defaults to Always for `:latest` and to IfNotPresent otherwise. */
 export function pullPolicyOf(image: ImageName, policy: string | undefined): PullPolicy {
   if (policy === "Always" || policy === "IfNotPresent" || policy === "Never") return policy;
   return image.tag === "latest" && image.digest === "" ? "Always" : "IfNotPresent";

@@ -1,4 +1,4 @@
-/** An image on the node, as the sweep knows it. Times are milliseconds of any one clock. */
+/** An image as garbage collection sees it. All times must come from the same clock. */
 export interface SweptImage {
   readonly id: string;
   readonly sizeBytes: number;
@@ -10,13 +10,13 @@ export interface SweptImage {
 }
 
 export interface SweepLimits {
-  /** Beginning at this part of the disk in use images go, until it is the other. Percent. */
+  /** The disk usage at which image garbage collection starts. It stops at `lowPercent`. */
   readonly highPercent: number;
   readonly lowPercent: number;
   readonly minAgeMs: number;
 }
 
-/** How many bytes have to go; 0: none. */
+/** Returns the number of bytes that garbage collection must free, or 0 below the high threshold. */
 export function bytesToFree(disk: { totalBytes: number; freeBytes: number }, limits: SweepLimits): number {
   if (disk.totalBytes <= 0) return 0;
   const usedPercent = 100 - Math.floor(disk.freeBytes * 100 / disk.totalBytes);
@@ -24,7 +24,7 @@ export function bytesToFree(disk: { totalBytes: number; freeBytes: number }, lim
   return Math.max(0, Math.floor(disk.totalBytes * (100 - limits.lowPercent) / 100) - disk.freeBytes);
 }
 
-/** The images that may go, the longest unused first. */
+/** Returns the images that may be removed, least recently used first. */
 export function sweepOrder(images: readonly SweptImage[], nowMs: number, limits: SweepLimits): SweptImage[] {
   return images
     .filter((each) => !each.isInUse && !each.isPinned && nowMs - each.firstSeenMs >= limits.minAgeMs)

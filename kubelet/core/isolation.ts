@@ -7,7 +7,7 @@ import { securityOf } from "./security.ts";
 
 /**
  * Derives the sandbox's namespaces and limits from a pod's spec.
- * @param pidsLimit of every pod of the node; absent: none
+ * @param pidsLimit the node's per-pod PID limit, if any
  */
 export function sandboxIsolation(pod: Readonly<Pod>, dns: DnsSettings, pidsLimit?: number): SandboxIsolation {
   const { spec } = pod;
@@ -30,7 +30,10 @@ function isPrivileged({ spec }: Readonly<Pod>): boolean {
   return [...spec?.initContainers ?? [], ...spec?.containers ?? []].some((each) => each.securityContext?.privileged);
 }
 
-/** `net/ipv4/conf/eth0.1/rp_filter` is `net.ipv4.conf.eth0/1.rp_filter`: the first separator says which is which. */
+/**
+ * Normalizes a sysctl name whose first separator is a slash: `net/ipv4/conf/eth0.1/rp_filter` becomes
+ * `net.ipv4.conf.eth0/1.rp_filter`.
+ */
 function sysctlName(name: string): string {
   const first = /[./]/.exec(name)?.[0];
   if (first !== "/") return name;
@@ -49,12 +52,12 @@ export function hostPortsOf(pod: Readonly<Pod>): HostPort[] {
 }
 
 export interface NodeFacts {
-  /** Where Localhost seccomp profiles lie. */
+  /** The directory of Localhost seccomp profiles. */
   readonly seccompDirectory: string;
   readonly memoryBytes: number;
 }
 
-/** Derives a container's isolation from its spec and its pod's. @throws RangeError when they cannot be followed */
+/** Derives a container's isolation from its spec and its pod's. @throws RangeError if they cannot be applied */
 export function containerIsolation(
   pod: Readonly<Pod>,
   container: Readonly<Container>,

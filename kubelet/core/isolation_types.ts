@@ -2,9 +2,9 @@
 export interface SandboxIsolation {
   readonly hostPid: boolean;
   readonly hostIpc: boolean;
-  /** `shareProcessNamespace` */
+  /** The pod's `shareProcessNamespace`. */
   readonly sharePid: boolean;
-  /** False: ids of its own, none of them the machine's. */
+  /** If false, the pod gets its own user namespace. */
   readonly hostUsers: boolean;
   readonly sysctls: Readonly<Record<string, string>>;
   /** The content of /etc/resolv.conf. */
@@ -14,7 +14,7 @@ export interface SandboxIsolation {
     readonly options: readonly string[];
   };
   readonly hostPorts: readonly HostPort[];
-  /** One of its containers is: CRI asks for that beforehand. */
+  /** Whether any container is privileged. CRI needs to know this when the sandbox is created. */
   readonly privileged?: boolean;
   /** The QoS class selects the node's cgroup under which the pod's is created. */
   readonly qosClass: "Guaranteed" | "Burstable" | "BestEffort";
@@ -24,51 +24,51 @@ export interface SandboxIsolation {
 
 export interface HostPort {
   readonly protocol: "TCP" | "UDP" | "SCTP";
-  /** "" for every address of the node. */
+  /** Empty means all of the node's addresses. */
   readonly hostIP: string;
   readonly hostPort: number;
   readonly containerPort: number;
 }
 
-/** Cgroup limits in the words of Kubernetes; absent: none. */
+/** Cgroup requests and limits in Kubernetes units. An absent field means no limit. */
 export interface Resources {
-  /** Thousandths of a CPU that are guaranteed when the CPUs are busy. */
+  /** The millicores that are guaranteed under CPU contention. */
   readonly cpuRequestMillis?: number;
   readonly cpuLimitMillis?: number;
   readonly memoryRequestBytes?: number;
   readonly memoryLimitBytes?: number;
   readonly pidsLimit?: number;
-  /** Bytes by page size: `2Mi`, `1Gi`. */
+  /** The huge page limits in bytes, by page size such as `2Mi`. */
   readonly hugePages?: Readonly<Record<string, number>>;
 }
 
-/** CRI's LinuxContainerSecurityContext, with what a container alone is allowed. */
+/** A container's security settings and limits, as in CRI's LinuxContainerSecurityContext. */
 export interface ContainerIsolation {
   readonly privileged: boolean;
-  /** Absent ids are the image's. */
+  /** Absent IDs default to the image's user. */
   readonly user: {
     readonly uid?: number;
     readonly gid?: number;
     /** `supplementalGroups` and `fsGroup`. */
     readonly groups: readonly number[];
-    /** `Strict`: the image's /etc/group adds none. */
+    /** With `Strict`, memberships in the image's /etc/group are ignored. */
     readonly groupsPolicy: "Merge" | "Strict";
   };
-  /** Without CAP_; `ALL` stands for every one. */
+  /** Capability names without the CAP_ prefix, or `ALL`. */
   readonly capabilities: { readonly add: readonly string[]; readonly drop: readonly string[] };
   readonly allowPrivilegeEscalation: boolean;
   readonly readOnlyRoot: boolean;
-  /** Localhost: the profile's file, absolute. */
+  /** For `Localhost`, `path` is the absolute path of the profile. */
   readonly seccomp: { readonly type: "RuntimeDefault" | "Unconfined" } | {
     readonly type: "Localhost";
     readonly path: string;
   };
   /** `Unmasked` shows all of /proc. */
   readonly procMount: "Default" | "Unmasked";
-  /** Id of the container whose processes it sees, instead of its own alone: for debugging. */
+  /** The ID of the container whose PID namespace is joined, for ephemeral debug containers. */
   readonly processesOf?: string;
   readonly resources: Resources;
   readonly oomScoreAdj: number;
-  /** Name of the signal that asks it to end, `SIGTERM`; absent: the image's. */
+  /** The stop signal, such as `SIGTERM`. It defaults to the image's. */
   readonly stopSignal?: string;
 }

@@ -8,12 +8,12 @@ import { followRounds, thisRound } from "./restart_all.ts";
 import { crashRetryAt, finishedAt, startErrorShownUntil, statusOf } from "./status.ts";
 import type { Effect, ObservedContainer, PodMemory, StartFailure, StepInput, StepResult } from "./types.ts";
 
-/** When the pod asks for no grace of its own. */
+/** The grace period of a pod that specifies none. */
 const defaultGraceSeconds = 30;
 /** Every container gets this long between SIGTERM and SIGKILL, even when the pod is deleted by force. */
 export const minimumGraceSeconds = 2;
 
-/** One step under way. */
+/** The working state of one call to `step`. */
 interface Draft {
   readonly input: StepInput;
   readonly memory: PodMemory;
@@ -23,8 +23,8 @@ interface Draft {
 }
 
 /**
- * Decides the next effects that bring the pod to its spec, and its status. It is synchronous, and changes only
- * `memory`. Called again with the same input, it requests nothing that is already under way.
+ * Computes a pod's status and the next effects that move it towards its spec. It is synchronous and mutates only
+ * `memory`. Effects that are already in flight are not requested again.
  * @see the kubelet's pod lifecycle: kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle
  */
 export function step(input: StepInput, memory: PodMemory): StepResult {
@@ -39,16 +39,16 @@ export function step(input: StepInput, memory: PodMemory): StepResult {
   forgetDeadKills(draft);
   const phase = input.pod.status?.phase;
   const deleted = input.gone || input.pod.metadata?.deletionTimestamp !== undefined;
-  const over = memory.failure !== null || phase === "Failed" || phase === "Succeeded";
-  const goesOn = !deleted && !over && memory.terminatingSinceMs < 0;
-  const outdated = goesOn ? followRounds(draft.spec, input.observed, memory) : [];
-  if (deleted || over) {
+  const isFinished = memory.failure !== null || phase === "Failed" || phase === "Succeeded";
+  const isActive = !deleted && !isFinished && memory.terminatingSinceMs < 0;
+  const outdated = isActive ? followRounds(draft.spec, input.observed, memory) : [];
+  if (deleted || isFinished) {
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
     endPod(draft, deleted);
   } else if (memory.isRestartingAll) {
     for (const each of outdated) kill(draft, each, minimumGraceSeconds, null);
   } else if (isComplete(draft)) {
-    // Sidecars have nobody left to serve.
+    // All regular containers have finished, so stop the sidecars.
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
     endContainers(draft);
   } else {
@@ -57,8 +57,8 @@ export function step(input: StepInput, memory: PodMemory): StepResult {
   if (!deleted) reportFailureCauses(draft);
   removeOldContainers(draft);
   const status = input.gone ? null : statusOf(input, memory);
-  // A pod whose containers have all ended for good frees what it holds, though its object stays.
-  if (!deleted && !over && (status?.phase === "Succeeded" || status?.phase === "Failed")) stopSandboxes(draft);
+  // A pod in a terminal phase releases its sandbox, although its API object remains.
+  if (!deleted && !isFinished && (status?.phase === "Succeeded" || status?.phase === "Failed")) stopSandboxes(draft);
   return { status, effects: draft.effects, wakeAtMs: draft.wakeAtMs };
 }
 
@@ -66,7 +66,7 @@ function wakeAt(draft: Draft, timeMs: number): void {
   if (timeMs > draft.input.now) draft.wakeAtMs = Math.min(draft.wakeAtMs, timeMs);
 }
 
-/** activeDeadlineSeconds, counted from the pod's start. */
+/** Enforces activeDeadlineSeconds, which is measured from the pod's start time. */
 function checkDeadline(draft: Draft): void {
   const { input, memory, spec } = draft;
   const seconds = spec.activeDeadlineSeconds;
@@ -91,7 +91,7 @@ function forgetDeadKills(draft: Draft): void {
   }
 }
 
-/** Whether all its ordinary containers have ended for good. */
+/** Returns whether all regular containers have exited and will not restart. */
 function isComplete({ input, spec, memory }: Draft): boolean {
   return spec.containers.length > 0 && spec.containers.every((container) => {
     const latest = latestOf(thisRound(input.observed, memory), container.name);
@@ -99,7 +99,7 @@ function isComplete({ input, spec, memory }: Draft): boolean {
   });
 }
 
-/** Seconds between SIGTERM and SIGKILL for a container of a pod that ends. */
+/** Returns the seconds between SIGTERM and SIGKILL for a terminating pod's containers. */
 function graceOf(draft: Draft): number {
   const { input, memory, spec } = draft;
   if (memory.failure !== null && input.pod.metadata?.deletionTimestamp === undefined) {
@@ -115,26 +115,26 @@ function kill(draft: Draft, container: ObservedContainer, graceSeconds: number, 
   const { input, memory } = draft;
   const killAt = input.now + graceSeconds * 1000;
   const known = memory.kills.get(container.id);
-  // A second deletion with less grace shortens what is under way; never the other way round. Grace is whole seconds.
+  // A second deletion can shorten the grace period, but never extend it. Grace periods are whole seconds.
   if (known !== undefined && known < killAt + 1000) return;
   memory.kills.set(container.id, killAt);
   draft.effects.push({ kind: "killContainer", id: container.id, name: container.name, graceSeconds, message });
 }
 
-/** Kills what runs; then gives back all the pod holds. */
+/** Kills the pod's running containers, and then releases its resources. */
 function endPod(draft: Draft, deleted: boolean): void {
   const { input, memory } = draft;
   if (endContainers(draft)) return;
-  // A start under way would leave something behind that nobody looks for: wait for its end.
+  // Wait for starts in flight, which would otherwise leak a container or sandbox.
   if (memory.inFlight.size > 0) return;
   if (deleted) draft.effects.push({ kind: "finish", deleteObject: !input.gone });
   else stopSandboxes(draft);
 }
 
 /**
- * All at once, but for sidecars: their preStop hooks run at once, too, and then each waits until all that started after it
- * has ended, or the pod's grace has.
- * @return whether any runs @see KEP-753
+ * Stops all regular containers at once. Sidecars run their preStop hooks immediately too, but each is stopped only when
+ * all containers started after it have exited, or the pod's grace period is over.
+ * @return whether any container is still running @see KEP-753
  */
 function endContainers(draft: Draft): boolean {
   const { input, memory, spec } = draft;
@@ -165,7 +165,7 @@ function stopSandboxes(draft: Draft): void {
   }
 }
 
-/** The newest and the one before it (its end is the lastState, its log `--previous`) are kept. */
+/** Removes old instances, keeping the newest two. The second provides lastState and `logs --previous`. */
 function removeOldContainers(draft: Draft): void {
   const newest = new Map<string, number>();
   for (const { name, attempt } of draft.input.observed.containers) {
@@ -199,47 +199,49 @@ function runPod(draft: Draft): void {
   draft.effects.push({ kind: "startContainer", name: container.name, attempt, sandboxId: sandbox.id });
 }
 
-/** Containers whose liveness or startup probe gave up are killed; their end then restarts them by policy. */
+/** Kills containers that failed their liveness or startup probe. The restart policy then applies. */
 function killUnhealthy(draft: Draft): void {
   const { input, spec } = draft;
   for (const container of input.observed.containers) {
-    const sick = container.state === "running" ? input.probes.unhealthy.get(container.id) : undefined;
-    if (sick === undefined) continue;
-    const grace = sick.graceSeconds ?? spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
-    const message = `Container ${container.name} failed ${sick.kind} probe, will be restarted`;
+    const probeFailure = container.state === "running" ? input.probes.unhealthy.get(container.id) : undefined;
+    if (probeFailure === undefined) continue;
+    const grace = probeFailure.graceSeconds ?? spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
+    const message = `Container ${container.name} failed ${probeFailure.kind} probe, will be restarted`;
     kill(draft, container, Math.max(minimumGraceSeconds, grace), message);
   }
 }
 
 /**
- * In the order of the spec, one at a time: the next one begins when the one before runs and its postStart hook has ended.
- * Init containers run to their end, sidecars stay; containers for debugging wait for neither.
+ * Returns the next container to start. Containers start one at a time in spec order, each after the previous one's
+ * postStart hook. Init containers must complete, sidecars only start, and ephemeral containers wait for neither.
  */
 function containerToStart(draft: Draft): Container | undefined {
   const { input, spec, memory } = draft;
   for (const name of memory.inFlight) if (name.startsWith("start:")) return undefined;
   const startable = (container: Container) => mayStart(draft, container, latestOf(input.observed, container.name));
   const debugging = (spec.ephemeralContainers ?? []).filter(({ name }) => latestOf(input.observed, name) === undefined);
-  const past = pastInit(spec, thisRound(input.observed, memory));
-  if (past || debugging.length > 0) {
-    const sidecars = past ? (spec.initContainers ?? []).filter((each) => isSidecar(each) && isDown(draft, each)) : [];
+  const isInitialized = pastInit(spec, thisRound(input.observed, memory));
+  if (isInitialized || debugging.length > 0) {
+    const sidecars = isInitialized
+      ? (spec.initContainers ?? []).filter((each) => isSidecar(each) && needsStart(draft, each))
+      : [];
     const found = [...debugging, ...sidecars].find(startable);
     if (found !== undefined) return found;
   }
-  if (!past) {
+  if (!isInitialized) {
     const next = nextToInitialize(draft);
     if (next !== null) return next.start && startable(next.container) ? next.container : undefined;
   }
-  return spec.containers.find((container) => isDown(draft, container) && startable(container));
+  return spec.containers.find((container) => needsStart(draft, container) && startable(container));
 }
 
-/** Not there yet, or ended and to be started again. */
-function isDown({ input, spec, memory }: Draft, container: Readonly<Container>): boolean {
+/** Returns whether a container has not been created yet, or has exited and should restart. */
+function needsStart({ input, spec, memory }: Draft, container: Readonly<Container>): boolean {
   const latest = latestOf(thisRound(input.observed, memory), container.name);
   return latest === undefined || (latest.state === "exited" && restartsAfter(spec, container, latest.exitCode));
 }
 
-/** The first init container that the others wait for; null: all are done. */
+/** Returns the first init container that is not done yet, or null if initialization is complete. */
 function nextToInitialize(draft: Draft): { readonly container: Container; readonly start: boolean } | null {
   const { input, spec, memory } = draft;
   for (const container of spec.initContainers ?? []) {
@@ -247,12 +249,12 @@ function nextToInitialize(draft: Draft): { readonly container: Container; readon
     const isDone = isSidecar(container)
       ? latest?.state === "running" && input.probes.started.get(latest.id) !== false
       : latest?.state === "exited" && latest.exitCode === 0;
-    if (!isDone) return { container, start: isDown(draft, container) };
+    if (!isDone) return { container, start: needsStart(draft, container) };
   }
   return null;
 }
 
-/** Back-off of a container that crashed, or whose last start failed. Counts the retry when it allows one. */
+/** Returns whether crash and start-failure back-off allow a start now. If so, it advances the back-off. */
 function mayStart(draft: Draft, container: Readonly<Container>, latest: ObservedContainer | undefined): boolean {
   const { input, memory } = draft;
   const failure = memory.startFailures.get(container.name);
@@ -276,7 +278,7 @@ function mayStart(draft: Draft, container: Readonly<Container>, latest: Observed
     wakeAt(draft, startErrorShownUntil(input, latest));
     return false;
   }
-  // Only with a sandbox is the container begun in this very step, and only then is the retry spent.
+  // Advance the back-off only if a sandbox exists, because only then does this step start the container.
   if (currentSandbox(input.observed) !== undefined) {
     const { restartBackoffMs: initialMs, restartBackoffMaxMs: maxMs } = input.timings;
     const entry = memory.crashBackoff.get(container.name);
@@ -288,12 +290,12 @@ function mayStart(draft: Draft, container: Readonly<Container>, latest: Observed
   return true;
 }
 
-/** ErrImagePull is shown for a moment before it becomes ImagePullBackOff: wake for the change. */
+/** Reports ErrImagePull briefly and then ImagePullBackOff, scheduling a wake-up for the change. */
 function reportImageBackoff(draft: Draft, container: Readonly<Container>, failure: StartFailure): void {
   if (failure.reason !== "ErrImagePull") return;
   const shownUntil = failure.atMs + Math.min(2000, (failure.retryAtMs - failure.atMs) / 2);
   if (draft.input.now < shownUntil) return wakeAt(draft, shownUntil);
-  const told = draft.memory.backoffReported.get(container.name) === failure.retryAtMs;
+  const wasReported = draft.memory.backoffReported.get(container.name) === failure.retryAtMs;
   reportOnce(
     draft,
     container.name,
@@ -301,15 +303,12 @@ function reportImageBackoff(draft: Draft, container: Readonly<Container>, failur
     "Normal",
     `Back-off pulling image "${failure.image ?? container.image}"`,
   );
-  if (!told) {
+  if (!wasReported) {
     draft.effects.push({ kind: "event", type: "Warning", reason: "Failed", message: "Error: ImagePullBackOff" });
   }
 }
 
-/**
- * Reports the host's problem that made a container fail, also for one that is not restarted and so has no back-off
- * message.
- */
+/** Emits an event for a host problem that made a container fail, even if the container will not be restarted. */
 function reportFailureCauses({ input, memory, effects }: Draft): void {
   for (const { name, cause } of input.observed.containers) {
     if (cause === undefined || memory.causesSaid.has(name)) continue;
@@ -324,7 +323,7 @@ function reportOnce(draft: Draft, name: string, waitMs: number, type: "Normal" |
   draft.effects.push({ kind: "event", type, reason: "BackOff", message });
 }
 
-/** The shell's report that a container could not be started (or a sandbox: name ""). Sets when it is tried again. */
+/** Records that a container (or the sandbox, if `name` is "") failed to start, and schedules the retry. */
 export function startFailed(
   input: Pick<StepInput, "timings" | "now">,
   memory: PodMemory,

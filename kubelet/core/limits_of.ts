@@ -9,12 +9,12 @@ const guaranteedScore = -997;
 const bestEffortScore = 1000;
 const nodeCritical = "system-node-critical";
 
-/** Returns the limits of all of a pod's containers together. @param pidsLimit of every pod; absent: none */
+/** Returns the pod-level requests and limits. @param pidsLimit the node's per-pod PID limit, if any */
 export function podResources(pod: Readonly<Pod>, pidsLimit?: number): Resources {
   const requests = podRequests(pod);
   const limits = podLimits(pod);
   const qosClass = podQosClass(pod);
-  // A sum in which one container has no limit bounds nothing.
+  // A pod is unlimited if any of its containers has no limit.
   const limited = (name: "cpu" | "memory") => qosClass !== "BestEffort" && isLimited(pod, name);
   const bytes = new Map<string, number>();
   for (const [name, amount] of limits) if (name.startsWith(hugePagesPrefix)) bytes.set(name, integerValue(amount));
@@ -69,8 +69,8 @@ function resources(
 }
 
 /**
- * How eagerly the kernel ends the container when memory runs out: the larger its part of the node's memory that it asked
- * for, the later. @see kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction (oom_score_adj)
+ * Returns a container's oom_score_adj. The larger its request's share of node memory, the later it is OOM-killed. @see
+ * kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction
  */
 export function oomScoreOf(pod: Readonly<Pod>, container: Readonly<Container>, nodeMemoryBytes: number): number {
   if (pod.spec?.priorityClassName === nodeCritical) return guaranteedScore;
@@ -78,12 +78,12 @@ export function oomScoreOf(pod: Readonly<Pod>, container: Readonly<Container>, n
   if (qosClass === "Guaranteed") return guaranteedScore;
   if (qosClass === "BestEffort") return bestEffortScore;
   const share = unclaimedShare(pod);
-  let asked = memoryRequest(container) + share;
-  // A sidecar does not go before the containers that it serves.
+  let requestBytes = memoryRequest(container) + share;
+  // A sidecar must not be OOM-killed before the pod's regular containers.
   if (isSidecar(container)) {
-    asked = Math.max(asked, Math.min(...(pod.spec?.containers ?? []).map(memoryRequest)) + share);
+    requestBytes = Math.max(requestBytes, Math.min(...(pod.spec?.containers ?? []).map(memoryRequest)) + share);
   }
-  const score = 1000 - Math.floor(1000 * asked / nodeMemoryBytes);
+  const score = 1000 - Math.floor(1000 * requestBytes / nodeMemoryBytes);
   return Math.max(1000 + guaranteedScore, Math.min(score, bestEffortScore - 1));
 }
 

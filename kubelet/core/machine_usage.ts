@@ -3,25 +3,25 @@ import type { InterfaceStats } from "./usage_types.ts";
 /** The usage of the whole machine, read from its kernel's files. */
 export interface MachineUsage {
   readonly bootedAtMs: number;
-  /** Since then, of all CPUs. */
+  /** The CPU time used since boot, summed over all CPUs. */
   readonly cpuMicros: number;
   readonly cores: number;
   readonly totalBytes: number;
   readonly freeBytes: number;
-  /** The memory that programs could still get. */
+  /** MemAvailable from /proc/meminfo. */
   readonly availableBytes: number;
   readonly interfaces: readonly InterfaceStats[];
 }
 
-/** /proc/stat counts a hundred ticks a second on every Linux that runs containers. */
+/** The length of a /proc/stat tick. USER_HZ is 100 on all supported Linux platforms. */
 export const microsPerTick = 10_000;
 
-/** /proc/stat, /proc/meminfo and /proc/net/dev. */
+/** The contents of /proc/stat, /proc/meminfo and /proc/net/dev. */
 export type MachineFiles = Readonly<Record<"stat" | "memory" | "network", string>>;
 
 export function readMachineUsage(files: MachineFiles): MachineUsage {
   const cpu = (/^cpu\s+(.*)$/m.exec(files.stat)?.[1] ?? "").split(/\s+/).map(Number);
-  // user, nice, system, idle, iowait, irq, softirq, steal; guests are counted as users already.
+  // The columns are user, nice, system, idle, iowait, irq, softirq and steal. Guest time is included in user.
   const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0, steal = 0] = cpu;
   const booted = Number(/^btime (\d+)/m.exec(files.stat)?.[1] ?? 0);
   const kilobytes = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+) kB`, "m").exec(files.memory)?.[1] ?? 0);
@@ -36,7 +36,7 @@ export function readMachineUsage(files: MachineFiles): MachineUsage {
   };
 }
 
-/** Two lines of heading, then `NAME: ` and eight numbers for each direction. */
+/** Parses /proc/net/dev: after two header lines, each has `NAME: ` and eight counters per direction. */
 function interfacesOf(text: string): InterfaceStats[] {
   return text.split("\n").flatMap((line) => {
     const match = /^\s*([^\s:]+):\s*(.*)$/.exec(line);

@@ -15,7 +15,7 @@ export interface NodeDescription {
   readonly allocatable: Readonly<Record<string, string>>;
   readonly info: NodeSystemInfo;
   readonly podCidr: string;
-  /** That it is registered with; afterwards they are others' matter. */
+  /** The taints set at registration. The kubelet does not manage them afterwards. */
   readonly taints?: readonly Taint[];
 }
 
@@ -53,7 +53,7 @@ export function nodeLabels(node: NodeDescription): Record<string, string> {
 export interface NodeNews {
   /** The images on the node, the largest first. */
   readonly images: readonly ContainerImage[];
-  /** The resources that the node is short of. */
+  /** The active pressure conditions. */
   readonly pressures: readonly Pressure[];
 }
 
@@ -61,7 +61,7 @@ export const noNews: NodeNews = { images: [], pressures: [] };
 
 type Fact = readonly [status: string, reason: string, message: string];
 
-/** The status, reason and message of each condition, when the node has enough and when it is short. */
+/** The status, reason and message of each condition, without and with pressure. */
 const pressureFacts: Readonly<Record<Pressure, readonly [enough: Fact, short: Fact]>> = {
   MemoryPressure: [
     ["False", "KubeletHasSufficientMemory", "kubelet has sufficient memory available"],
@@ -77,7 +77,7 @@ const pressureFacts: Readonly<Record<Pressure, readonly [enough: Fact, short: Fa
   ],
 };
 
-/** The reasons of the events that tell of changes: `NodeHasDiskPressure`. */
+/** Returns an event reason, such as `NodeHasDiskPressure`, for each pressure condition that changed. */
 export function pressureEvents(before: readonly Pressure[], now: readonly Pressure[]): string[] {
   const changed = [...new Set([...before, ...now])].filter((each) => before.includes(each) !== now.includes(each));
   return changed.map((each) => {
@@ -86,7 +86,7 @@ export function pressureEvents(before: readonly Pressure[], now: readonly Pressu
   });
 }
 
-/** Conditions in the kubelet's words; transition times stay while the status does. */
+/** Builds the node conditions with upstream's wording. A transition time changes only with the status. */
 function conditions(before: readonly NodeCondition[], pressures: readonly Pressure[], now: number): NodeCondition[] {
   const facts: readonly (readonly [type: string, ...Fact])[] = [
     ...(["MemoryPressure", "DiskPressure", "PIDPressure"] as const).map((type) => {
@@ -101,8 +101,8 @@ function conditions(before: readonly NodeCondition[], pressures: readonly Pressu
 }
 
 /**
- * Builds the node's status. The capacity of an unknown resource such as `example.com/foo` was set by somebody else, and
- * all of it is allocatable.
+ * Builds the node's status. Extended resources that others added, such as `example.com/foo`, are preserved and fully
+ * allocatable.
  */
 export function nodeStatus(
   node: NodeDescription,
@@ -123,7 +123,7 @@ export function nodeStatus(
   };
 }
 
-/** Whether what the API has differs from `wanted` in more than heartbeat times. */
+/** Returns whether `current` differs from `wanted` in anything other than heartbeat times. */
 export function nodeStatusDiffers(current: Readonly<NodeStatus> | undefined, wanted: Readonly<NodeStatus>): boolean {
   if (current === undefined) return true;
   const plain = (list: readonly NodeCondition[] | undefined, type: string) => {

@@ -1,20 +1,20 @@
 import { type MachineFiles, microsPerTick, readMachineUsage } from "./machine_usage.ts";
 import { Exposition } from "./usage_metrics.ts";
 
-/** Columns of /proc/stat. */
+/** The CPU columns of /proc/stat. */
 const modes = ["user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal"];
 
 export interface NodeSample extends MachineFiles {
   readonly takenAtMs: number;
-  /** /proc/loadavg */
+  /** The content of /proc/loadavg. */
   readonly load: string;
   /** The disk that pods use. */
   readonly disk: Readonly<Record<"totalBytes" | "freeBytes" | "totalFiles" | "freeFiles", number> & { path: string }>;
 }
 
 /**
- * The body of `GET /metrics/node`: what dashboards of machines ask for, by the node exporter's names. Upstream's kubelet has
- * no such path, and on one of its own they would count twice for whoever runs that exporter.
+ * Returns the body of `GET /metrics/node`: host metrics under node_exporter's names. Upstream's kubelet has no such
+ * endpoint; it is separate so that users who run node_exporter do not count them twice.
  */
 export function nodeMetrics(sample: NodeSample): string {
   const out = new Exposition(sample.takenAtMs);

@@ -3,12 +3,12 @@ import { isCriticalPod, podRequests } from "../../api/pods.ts";
 import { podQosClass } from "../../api/qos.ts";
 import { parseQuantity } from "../../api/quantity.ts";
 
-/** The amount of each resource that is still missing, in billionths. */
+/** The shortfall of each resource, in nano-units. */
 type Missing = ReadonlyMap<string, bigint>;
 
 /**
- * Chooses the pods to preempt so that a node can admit a critical one: as few guaranteed pods as possible, then as few
- * burstable ones, each time the one that reduces the need most. Returns null if all of them are not enough.
+ * Chooses the pods to preempt so that a critical pod can be admitted. It minimizes Guaranteed victims, then Burstable
+ * ones, greedily picking the pod that reduces the shortfall most. Returns null if no set is enough.
  * @see getPodsToPreempt of kubernetes/pkg/kubelet/preemption
  */
 export function victimsFor<T extends Readonly<Pod>>(
@@ -18,15 +18,15 @@ export function victimsFor<T extends Readonly<Pod>>(
 ): T[] | null {
   const missing = missingFor(pod, others, node.status?.allocatable ?? {});
   const weaker = others.filter((each) => !isCriticalPod(each) && (each.spec?.priority ?? 0) < priorityOf(pod));
-  if (without(missing, weaker).size > 0) return null;
+  if (shortfallAfter(missing, weaker).size > 0) return null;
   const of = (qosClass: string) => weaker.filter((each) => podQosClass(each) === qosClass);
   const [bestEffort, burstable, guaranteed] = [of("BestEffort"), of("Burstable"), of("Guaranteed")];
-  const first = choose(guaranteed, without(missing, [...bestEffort, ...burstable]));
-  const second = choose(burstable, without(missing, [...bestEffort, ...first]));
-  return [...choose(bestEffort, without(missing, [...first, ...second])), ...second, ...first];
+  const first = choose(guaranteed, shortfallAfter(missing, [...bestEffort, ...burstable]));
+  const second = choose(burstable, shortfallAfter(missing, [...bestEffort, ...first]));
+  return [...choose(bestEffort, shortfallAfter(missing, [...first, ...second])), ...second, ...first];
 }
 
-/** A static pod has no priority of its own, and goes before all that have one. */
+/** Returns a pod's priority. A static pod has none, and outranks all other pods. */
 function priorityOf(pod: Readonly<Pod>): number {
   return pod.spec?.priority ?? Infinity;
 }
@@ -50,8 +50,8 @@ function missingFor(
   return missing;
 }
 
-/** Returns the resources that are still missing once these pods have gone. */
-function without(missing: Missing, gone: readonly Readonly<Pod>[]): Missing {
+/** Returns the shortfall that remains after these pods are evicted. */
+function shortfallAfter(missing: Missing, gone: readonly Readonly<Pod>[]): Missing {
   const left = new Map<string, bigint>();
   for (const [name, lack] of missing) {
     const rest = gone.reduce((sum, each) => sum - requestOf(each, name), lack);
@@ -63,7 +63,7 @@ function without(missing: Missing, gone: readonly Readonly<Pod>[]): Missing {
 function choose<T extends Readonly<Pod>>(from: readonly T[], missing: Missing): T[] {
   const chosen: T[] = [];
   const left = [...from];
-  for (let need = missing; need.size > 0 && left.length > 0; need = without(missing, chosen)) {
+  for (let need = missing; need.size > 0 && left.length > 0; need = shortfallAfter(missing, chosen)) {
     // Among pods that reduce the need equally, the smallest is chosen.
     const best = left.toSorted((a, b) => distance(need, a) - distance(need, b) || sizeOf(need, a) - sizeOf(need, b))[0];
     if (best === undefined) break;
@@ -73,7 +73,7 @@ function choose<T extends Readonly<Pod>>(from: readonly T[], missing: Missing): 
   return chosen;
 }
 
-/** How much of the need is left without the pod: 0 is all there. */
+/** Scores the shortfall that would remain after evicting `pod`. 0 means that it is fully covered. */
 function distance(need: Missing, pod: Readonly<Pod>): number {
   let sum = 0;
   for (const [name, lack] of need) {

@@ -9,9 +9,9 @@ export interface NetworkConfig {
   readonly name: string;
   /** The version of the CNI protocol that is spoken to the plug-ins. */
   readonly version: string;
-  /** In this order a pod is connected. */
+  /** The plug-ins, in the order in which ADD calls them. */
   readonly plugins: readonly PluginConfig[];
-  /** Whether the plug-ins may be asked if a pod is still connected. */
+  /** Whether the CNI CHECK command may be used. */
   readonly canCheck: boolean;
 }
 
@@ -20,18 +20,18 @@ export class CniError extends Error {
   override readonly name = "CniError";
 }
 
-/** Oldest first. Those before know no chains. */
+/** The supported CNI versions, oldest first. Earlier ones have no plug-in chains. */
 const versions = ["0.3.0", "0.3.1", "0.4.0", "1.0.0", "1.1.0"];
 const firstWithCheck = "0.4.0";
 
-/** Returns the configuration files among a directory's names, sorted. The first counts, as in containerd. */
+/** Returns the configuration files among a directory's entries, sorted. As in containerd, the first is used. */
 export function configFiles(names: readonly string[]): string[] {
   return names.filter((name) => /\.(conf|conflist|json)$/.test(name)).sort();
 }
 
 /**
- * A list of plug-ins, or a single one as files of older days have it.
- * @param file for errors
+ * Parses a plug-in list, or a legacy single-plug-in configuration.
+ * @param file the file name for error messages
  * @throws {CniError}
  */
 export function parseNetworkConfig(text: string, file: string): NetworkConfig {
@@ -66,7 +66,7 @@ function parseObject(text: string): Record<string, unknown> | null {
   return isRecord(value) ? value : null;
 }
 
-/** The newest that both sides know; since 1.1 a configuration may name several. */
+/** Returns the newest supported version that the configuration offers. Since CNI 1.1 it may list several. */
 function versionOf({ cniVersion, cniVersions }: Record<string, unknown>): string | null {
   const offered: unknown[] = [cniVersion, ...Array.isArray(cniVersions) ? cniVersions : []];
   return versions.findLast((each) => offered.includes(each)) ?? null;
@@ -76,7 +76,7 @@ function isPlugin(value: unknown): value is PluginConfig {
   return isRecord(value) && isProgramName(value.type);
 }
 
-/** Programs of a plug-in's own, which it delegates to, among them. */
+/** Returns the names of all executables that a network needs, including delegated IPAM plug-ins. */
 export function programsOf({ plugins }: NetworkConfig): string[] {
   return plugins.flatMap(({ type, ipam }) => isRecord(ipam) && isProgramName(ipam.type) ? [type, ipam.type] : [type]);
 }
@@ -87,20 +87,20 @@ function isProgramName(value: unknown): value is string {
 
 /**
  * Builds the JSON that a plug-in reads from its standard input.
- * @param previous the result so far; null: there is none
+ * @param previous the `prevResult`, or null if there is none
  */
 export function requestOf({ name, version }: NetworkConfig, plugin: PluginConfig, previous: unknown): string {
   const ofList = { name, cniVersion: version };
   return JSON.stringify({ ...plugin, ...ofList, ...(previous === null ? {} : { prevResult: previous }) });
 }
 
-/** The pod's own IPv4 address in the result of the last plug-in; null: it has none. */
+/** Returns the pod's IPv4 address from a CNI result, or null if it has none. */
 export function addressIn(result: unknown): string | null {
   if (!isRecord(result) || !Array.isArray(result.ips)) return null;
   const interfaces = Array.isArray(result.interfaces) ? result.interfaces : [];
   for (const ip of result.ips) {
     if (!isRecord(ip)) continue;
-    // Some belong to the machine's end.
+    // Skip addresses of host-side interfaces.
     const holder: unknown = typeof ip.interface === "number" ? interfaces[ip.interface] : undefined;
     if (isRecord(holder) && (holder.sandbox ?? "") === "") continue;
     const [, address] = /^(\d+\.\d+\.\d+\.\d+)\/\d+$/.exec(String(ip.address)) ?? [];

@@ -5,9 +5,9 @@ import { addressIn, CniError, configFiles, type NetworkConfig, parseNetworkConfi
 import { type Attachment, callPlugin, type Command, findPlugin, type PluginDeps } from "./plugins.ts";
 
 export interface CniConfig {
-  /** Where configurations lie: `/etc/cni/net.d`. Read for each pod, so that a change holds for the next one. */
+  /** The configuration directory, such as `/etc/cni/net.d`. It is reread for each pod. */
   readonly configDirectory: string;
-  /** Where plug-ins lie, the first found counts. */
+  /** The directories searched for plug-in executables, in order. */
   readonly pluginDirectories: readonly string[];
 }
 
@@ -15,39 +15,39 @@ export interface CniDeps extends PluginDeps {
   readonly disk: Disk;
 }
 
-/** The sandbox whose network is to be made. */
+/** A sandbox to attach to the network. */
 export interface ConnectedSandbox {
   readonly id: string;
   /** The process that holds the sandbox's namespaces. */
   readonly pid: number;
-  /** Absolute, its own: what DEL must know lies there. */
+  /** The sandbox's absolute directory, in which the state needed for CNI DEL is stored. */
   readonly directory: string;
-  /** `K8S_POD_NAME` and its like. */
+  /** The CNI_ARGS, such as `K8S_POD_NAME`. */
   readonly args: Readonly<Record<string, string>>;
 }
 
-/** Pods are connected by others' programs. */
+/** Connects pods to the network through external CNI plug-ins. */
 export interface PodPlugins {
-  /** @return the pod's address. What fails leaves nothing behind. @throws {CniError} */
+  /** Runs CNI ADD, and rolls back on failure. @return the pod's address @throws {CniError} */
   connect(sandbox: ConnectedSandbox): Promise<string>;
-  /** Why the sandbox of this directory is no longer connected as it was; null: it is, or nobody can say. */
+  /** Runs CNI CHECK on a sandbox. Returns the error message, or null if it passes or is unsupported. */
   findFault(directory: string): Promise<string | null>;
-  /** Idempotent. */
+  /** Runs CNI DEL. It is idempotent. */
   disconnect(directory: string): Promise<void>;
 }
 
-/** As it was connected: by that it is checked and disconnected, whatever the configuration says meanwhile. */
+/** The state saved at ADD. CHECK and DEL use it, even if the configuration has changed since. */
 interface Connection {
   readonly network: NetworkConfig;
   readonly attachment: Attachment;
-  /** `net:[4026532281]`: the process may have ended, and its number be another's. */
+  /** The namespace's identity, such as `net:[4026532281]`, which detects a reused PID. */
   readonly namespaceId: string;
   readonly result: unknown;
 }
 
 const recordName = "cni.json";
 
-/** The configuration that holds now. @throws {CniError} naming the file and what is wrong with it */
+/** Reads the current network configuration. @throws {CniError} with the file name and the problem */
 export async function readNetworkConfig(
   { configDirectory, pluginDirectories }: CniConfig,
   disk: Pick<Disk, "list" | "readFile" | "stat">,
@@ -74,7 +74,7 @@ export function createPodPlugins(config: CniConfig, deps: CniDeps): PodPlugins {
   const { disk } = deps;
   const directories = config.pluginDirectories;
 
-  /** One after the other; each is told what came of those before. */
+  /** Runs ADD on each plug-in in order, passing it the previous plug-in's result. */
   async function add({ network, attachment }: Pick<Connection, "network" | "attachment">): Promise<unknown> {
     let previous: unknown = null;
     for (const plugin of network.plugins) {
@@ -83,8 +83,11 @@ export function createPodPlugins(config: CniConfig, deps: CniDeps): PodPlugins {
     return previous;
   }
 
-  /** Each is told what came of all. */
-  async function ask(command: Exclude<Command, "ADD">, connection: Omit<Connection, "namespaceId">): Promise<void> {
+  /** Runs CHECK or DEL on each plug-in, passing it the final result of ADD. */
+  async function runOnAllPlugins(
+    command: Exclude<Command, "ADD">,
+    connection: Omit<Connection, "namespaceId">,
+  ): Promise<void> {
     const { network, attachment, result: previous } = connection;
     for (const plugin of command === "DEL" ? network.plugins.toReversed() : network.plugins) {
       await callPlugin(command, plugin, { network, previous, attachment, directories }, deps);
@@ -94,7 +97,7 @@ export function createPodPlugins(config: CniConfig, deps: CniDeps): PodPlugins {
   async function connectionOf(directory: string): Promise<Connection | null> {
     const path = `${directory}/${recordName}`;
     if (await disk.stat(path) === null) return null;
-    return JSON.parse(fromUtf8(await disk.readFile(path))) as Connection; // written below
+    return JSON.parse(fromUtf8(await disk.readFile(path))) as Connection; // Written by `connect` below.
   }
 
   return {
@@ -107,7 +110,7 @@ export function createPodPlugins(config: CniConfig, deps: CniDeps): PodPlugins {
           `${directory}/${recordName}`,
           utf8(JSON.stringify({ network, attachment, namespaceId, result } satisfies Connection)),
         );
-      // Written down first: who dies now leaves a connection that can be undone.
+      // Save the record before ADD, so that the connection can be undone after a crash.
       await save(null);
       try {
         const result = await add({ network, attachment });
@@ -116,7 +119,7 @@ export function createPodPlugins(config: CniConfig, deps: CniDeps): PodPlugins {
         if (address !== null) return address;
         throw new CniError(`The CNI network ${network.name} gave the pod no IPv4 address`);
       } catch (error) {
-        await ask("DEL", { network, attachment, result: null }).catch(() => {});
+        await runOnAllPlugins("DEL", { network, attachment, result: null }).catch(() => {});
         await disk.remove(`${directory}/${recordName}`);
         throw error;
       }
@@ -125,7 +128,7 @@ export function createPodPlugins(config: CniConfig, deps: CniDeps): PodPlugins {
       const connection = await connectionOf(directory);
       if (connection === null || !connection.network.canCheck) return null;
       try {
-        await ask("CHECK", connection);
+        await runOnAllPlugins("CHECK", connection);
         return null;
       } catch (error) {
         if (error instanceof CniError) return error.message;
@@ -137,7 +140,10 @@ export function createPodPlugins(config: CniConfig, deps: CniDeps): PodPlugins {
       if (connection === null) return;
       const { attachment, namespaceId } = connection;
       const isThere = await disk.readLink(attachment.namespace).catch(() => "") === namespaceId;
-      await ask("DEL", { ...connection, attachment: isThere ? attachment : { ...attachment, namespace: "" } });
+      await runOnAllPlugins("DEL", {
+        ...connection,
+        attachment: isThere ? attachment : { ...attachment, namespace: "" },
+      });
       await disk.remove(`${directory}/${recordName}`);
     },
   };

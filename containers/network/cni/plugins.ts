@@ -13,16 +13,16 @@ export interface PluginDeps {
 /** The CNI arguments that describe a pod. They are the same for every plug-in and command. */
 export interface Attachment {
   readonly containerId: string;
-  /** A file of the pod's network namespace; "" when it has gone. */
+  /** The path of the pod's network namespace, or "" if it no longer exists. */
   readonly namespace: string;
-  /** Keys and values for plug-ins that want to know whose the network is. */
+  /** The CNI_ARGS, which identify the pod. */
   readonly args: Readonly<Record<string, string>>;
 }
 
 export type Command = "ADD" | "CHECK" | "DEL";
 
 const interfaceName = "eth0";
-/** Plug-ins call iptables and the like. */
+/** The PATH for plug-ins, which run tools such as iptables. */
 const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 export async function findPlugin(
@@ -37,7 +37,7 @@ export async function findPlugin(
   throw new CniError(`There is no CNI plug-in "${type}" in ${directories.join(" or ")}`);
 }
 
-/** @return what it said: a result, for ADD. @throws {CniError} in the plug-in's own words */
+/** Runs a plug-in. @return its parsed stdout, which is the result of ADD @throws {CniError} with its message */
 export async function callPlugin(
   command: Command,
   plugin: PluginConfig,
@@ -68,17 +68,17 @@ export async function callPlugin(
   const timer = deps.timers.schedule(pluginMs, () => child.kill("SIGKILL"));
   try {
     const input = child.stdin?.getWriter();
-    const told = input?.write(utf8(requestOf(network, plugin, previous))).then(() => input.close());
-    const [said, complaints, { code }] = await Promise.all([
+    const inputWritten = input?.write(utf8(requestOf(network, plugin, previous))).then(() => input.close());
+    const [stdout, stderr, { code }] = await Promise.all([
       textOf(child.stdout),
       textOf(child.stderr),
       child.exited,
-      told?.catch(() => {}), // one that has failed reads no more
+      inputWritten?.catch(() => {}), // A plug-in that has failed stops reading its stdin.
     ]);
-    const answer = tryParseJson(said) ?? null;
+    const answer = tryParseJson(stdout) ?? null;
     if (code === 0) return answer;
     const words = isRecord(answer) ? [answer.msg, answer.details].filter((each) => typeof each === "string") : [];
-    const reason = words.filter((each) => each !== "").join("; ") || complaints.trim() || `it ended with ${code}`;
+    const reason = words.filter((each) => each !== "").join("; ") || stderr.trim() || `it ended with ${code}`;
     throw new CniError(`CNI plug-in ${plugin.type} of network ${network.name} (${command}): ${reason}`);
   } finally {
     timer.cancel();

@@ -2,9 +2,9 @@ import type { Attribute } from "../netlink.ts";
 import { type Change, dropTable, hooks, messageTypes } from "../rules.ts";
 import type { Field } from "./fields.ts";
 
-/** Changes of a table that stays, where `../rules.ts` makes one anew. */
+/** Incremental updates of an nftables table. In contrast, `../rules.ts` replaces a whole table. */
 
-/** All of a table but the elements of its sets. A set keeps its fields, and a chain its hook, for as long as its name. */
+/** A table's sets and chains, without set elements. A set's fields and a chain's hook are fixed for a given name. */
 export interface Layout {
   readonly sets: ReadonlyMap<string, SetShape>;
   readonly chains: ReadonlyMap<string, Chain>;
@@ -17,21 +17,21 @@ export interface SetShape {
 }
 
 export interface Chain {
-  /** Absent: other chains jump to it. */
+  /** The hook of a base chain; absent for a regular chain, which is reached by jumps. */
   readonly at?: { readonly hook: keyof typeof hooks; readonly type: "nat" | "filter"; readonly priority: number };
   readonly rules: readonly (readonly Attribute[])[];
 }
 
 export const emptyLayout: Layout = { sets: new Map(), chains: new Map() };
 
-/** Replaces a table with an empty one, whatever it held. */
+/** Replaces a table with an empty one. */
 export function emptyTable(table: string): Change[] {
   return [...dropTable(table), [messageTypes.newTable, [[1, table]]]];
 }
 
 /**
- * From one layout to the next. Chains that stay are not taken off their hooks, so no packet passes between old and new rules.
- * @param elements changes of sets, made when the new ones are there and before any rule uses them
+ * Returns the changes between two layouts. Retained chains stay hooked, so no packet bypasses the rules.
+ * @param elements set element changes, applied after new sets are created and before any rule uses them
  */
 export function changeLayout(table: string, old: Layout, next: Layout, elements: readonly Change[]): Change[] {
   const onlyIn = <T>(these: ReadonlyMap<string, T>, those: ReadonlyMap<string, T>) =>
@@ -64,15 +64,15 @@ function newSet(table: string, name: string, { key, value }: SetShape, id: numbe
   return [messageTypes.newSet, [[1, table], [2, name], [4, typeOf(key)], [5, 4 * key.length], [10, id], ...ofMap]];
 }
 
-/** Made of `value` in fields.ts. */
+/** A set or map element, encoded with `value` from fields.ts. */
 export interface Element {
   readonly set: string;
   readonly key: string;
-  /** In a map. */
+  /** Present only for map elements. */
   readonly value?: string;
 }
 
-/** The length of an attribute has 16 bits. */
+/** The batch size, bounded by the 16-bit length of a netlink attribute. */
 const elementsPerMessage = 1_000;
 
 export function changeElements(table: string, how: "add" | "delete", elements: readonly Element[]): Change[] {
@@ -86,7 +86,10 @@ export function changeElements(table: string, how: "add" | "delete", elements: r
   return changes;
 }
 
-/** `[1, [[1, [[1, key]]], [2, [[1, value]]]]]` for each, in place: `encodeAttributes` would make a dozen objects an element. */
+/**
+ * Encodes each element as `[1, [[1, [[1, key]]], [2, [[1, value]]]]]` directly into one buffer, because
+ * `encodeAttributes` would allocate a dozen objects per element.
+ */
 function encodeElements(elements: readonly Element[]): Uint8Array {
   const dataBytes = (data?: string) => data === undefined ? 0 : 8 + 2 * data.length;
   const bytesOf = ({ key, value }: Element) => 4 + dataBytes(key) + dataBytes(value);

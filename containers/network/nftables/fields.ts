@@ -3,7 +3,7 @@ import { compare, equal, expression, register } from "../rules.ts";
 
 /** A packet field that rules read and look up in sets. Each field takes four bytes of a key. */
 export interface Field {
-  /** The number of its type in the program `nft`, which shows elements by it. The kernel does not care. */
+  /** The data type ID that the `nft` tool uses to display elements. The kernel ignores it. */
   readonly type: number;
   readonly bytes: number;
   load(into: number): Attribute[];
@@ -11,7 +11,7 @@ export interface Field {
 
 const types = { address: 7, protocol: 12, port: 13, number: 19 } as const;
 const headers = { network: 1, transport: 2 } as const;
-/** The first of the registers of four bytes, which lie side by side. */
+/** The first of the consecutive 32-bit registers (NFT_REG32_00). */
 const firstWord = 8;
 
 function ofHeader(type: number, header: number, offset: number, bytes: number): Field {
@@ -27,13 +27,13 @@ export const protocol: Field = {
   load: (into) => [expression("meta", [[1, into], [2, 16]])],
 };
 
-/** The receiver that the connection asked for, before any translation. */
+/** The connection's original destination address, before DNAT. */
 export const dialled: Field = {
   ...receiver,
   load: (into) => [expression("ct", [[1, into], [2, 20], [3, Uint8Array.of(0)]])],
 };
 
-/** The first address of the sender's /24. */
+/** The source address masked to its /24. */
 export const senderBlock: Field = {
   ...sender,
   load: (into) => [
@@ -42,12 +42,12 @@ export const senderBlock: Field = {
   ],
 };
 
-/** As a lot among one, which the program `nft` can show as part of a key. */
+/** A constant key field. It is a random choice among one number, because `nft` can display that in a key. */
 export function constant(number: number): Field {
   return lot(1, number);
 }
 
-/** One of `count` numbers, at random. */
+/** A random number in the `count` values starting at `first`. */
 export function lot(count: number, first = 0): Field {
   const random = 1;
   return {
@@ -57,12 +57,12 @@ export function lot(count: number, first = 0): Field {
   };
 }
 
-/** Values of fields as elements have them: two bytes a character, joined by `+`, and so cheap keys of a Map. */
+/** Encodes field values as strings of two bytes per character, which concatenate into cheap Map keys. */
 export const value = {
   address: (number: number): string => String.fromCharCode(number >>> 16, number & 0xffff),
   protocol: (number: number): string => String.fromCharCode(number << 8, 0),
   port: (number: number): string => String.fromCharCode(number, 0),
-  /** In the machine's order. */
+  /** Encoded in host byte order. */
   lot: (number: number): string => String.fromCharCode(swapped(number & 0xffff), swapped(number >>> 16)),
 } as const;
 
@@ -84,7 +84,7 @@ export function inSet(key: readonly Field[], is: "in" | "outside", set: string):
   return [...loadAll(key), expression("lookup", [[1, set], [2, firstWord], [5, is === "in" ? 0 : 1]])];
 }
 
-/** The connection goes to the address and port that the map has for it; if it has none, the next rule is asked. */
+/** DNATs to the address and port that `map` has for the key. Without a match, the next rule is evaluated. */
 export function redirectBy(key: readonly Field[], map: string): Attribute[] {
   const [toReceiver, internet] = [1, 2];
   return [
@@ -94,7 +94,7 @@ export function redirectBy(key: readonly Field[], map: string): Attribute[] {
   ];
 }
 
-/** An answer would not leave by the link that the packet came by. */
+/** Matches packets that fail the reverse-path check: a reply would leave through a different interface. */
 export function hasForgedSender(): Attribute[] {
   const [link, ofSender, byIncomingLink] = [1, 1, 8];
   return [expression("fib", [[1, register], [2, link], [3, ofSender | byIncomingLink]]), compare(equal, u32(0))];

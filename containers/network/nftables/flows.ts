@@ -2,9 +2,9 @@ import { type Attribute, decodeAttributes, encodeMessage, flags, u32 } from "../
 import { protocolNumbers } from "../rules.ts";
 import { ask, type Session } from "./session.ts";
 
-/** A UDP flow in the kernel's connection tracking (linux/netfilter/nfnetlink_conntrack.h). */
+/** Access to UDP flows in the kernel's connection tracking (linux/netfilter/nfnetlink_conntrack.h). */
 
-/** Both `ip:port`. */
+/** A flow's original destination and actual endpoint, both as `ip:port`. */
 export interface TrackedFlow {
   readonly dialled: string;
   readonly answeredBy: string;
@@ -15,8 +15,8 @@ const attribute = { original: 1, reply: 2, id: 12, filter: 25 } as const;
 const nested = 0x8000;
 
 /**
- * UDP has no end: a client that keeps its port is sent to the same endpoint for as long as it sends, whatever has become of
- * that. The next datagram of a flow that was forgotten meets the rules again.
+ * Deletes stale UDP conntrack entries. Otherwise a client that keeps sending from one port stays pinned to its endpoint
+ * even after that is gone. The next datagram is then matched against the rules again.
  * @throws {NetlinkError}
  */
 export function forgetUdpFlows(session: Session, isStale: (flow: TrackedFlow) => boolean): void {
@@ -35,7 +35,7 @@ export function forgetUdpFlows(session: Session, isStale: (flow: TrackedFlow) =>
   }
 }
 
-/** Null for other protocols: kernels before 5.8 do not filter. */
+/** Returns one end of a tuple as `ip:port`, or null for non-UDP flows, which kernels before 5.8 do not filter out. */
 function endOf(tuple: Uint8Array | undefined, side: "from" | "to"): string | null {
   const parts = decodeAttributes(tuple);
   const transport = decodeAttributes(parts.get(2));

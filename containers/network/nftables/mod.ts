@@ -1,4 +1,4 @@
-/** For whoever keeps tables of their own beside the cluster's, through one socket that stays open. */
+/** The API for components that maintain their own nftables tables over a persistent netlink socket. */
 export { parseRange } from "../addresses.ts";
 export { linksOf, ownCidrs, tablesOf } from "../cluster_network.ts";
 export { type Attribute, NetlinkError } from "../netlink.ts";

@@ -2,7 +2,7 @@ import { masquerade, transaction, wasRedirected } from "../rules.ts";
 import { type Chain, changeLayout, emptyLayout, emptyTable } from "./changes.ts";
 import { lot, port, protocol, receiver, redirectBy } from "./fields.ts";
 
-/** A table with every kernel module that Services in nftables need. For a throwaway network namespace. */
+/** Returns a transaction that uses every kernel module that Services need. Run it in a throwaway namespace. */
 export function serviceRulesProbe(): Uint8Array {
   const key = [receiver, protocol, port, lot(2)];
   const layout = {

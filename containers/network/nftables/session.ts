@@ -9,7 +9,8 @@ const answerTypes = { error: 2, done: 3 } as const;
 const emptyBatchBytes = batchOf([]).length;
 
 /**
- * In force when it returns. All or nothing, unless it is more than the socket takes at once: then in parts, in order.
+ * Applies changes synchronously. They are atomic unless they exceed the socket's limit, in which case they are sent as
+ * several batches in order.
  * @throws {NetlinkError}
  */
 export function commit(session: Session, changes: readonly Change[]): void {
@@ -27,14 +28,14 @@ export function commit(session: Session, changes: readonly Change[]): void {
   if (part.length > 0) ask(session, batchOf(part));
 }
 
-/** False also when there is no such table. */
+/** Returns whether a chain has any rules; false if the table does not exist. */
 export function hasRules(session: Session, table: string, chain: string): boolean {
   return ask(session, encodeChange([messageTypes.getRules, [[1, table], [2, chain]]], flags.dump)).length > 0;
 }
 
 /**
- * The attributes of each thing that is answered.
- * @param unless an error that is none
+ * Sends netlink messages and returns the attribute bytes of each response.
+ * @param unless the name of an errno to ignore
  * @throws {NetlinkError}
  */
 export function ask(session: Session, messages: Uint8Array, unless?: string): Uint8Array[] {

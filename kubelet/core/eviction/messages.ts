@@ -12,7 +12,7 @@ import {
   thresholdAmount,
 } from "./thresholds.ts";
 
-/** Why a pod went, in upstream's words, which others parse: each sentence ends in a space. */
+/** Builds the eviction message. Tools parse it, so it matches upstream, including each sentence's trailing space. */
 export function evictionMessage(
   pod: Readonly<Pod>,
   usage: PodUsage | null,
@@ -59,8 +59,8 @@ function amountText(amount: number, resource: Starved): string {
 const memoryTaint = { key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" };
 
 /**
- * Why a node that lacks something takes no such pod now; null: it does. Short of memory alone it refuses those that ask for
- * none, and never one that the cluster itself needs.
+ * Returns why a node under pressure rejects a pod, or null to admit it. Critical pods are always admitted, and memory
+ * pressure alone rejects only BestEffort pods.
  */
 export function refuseUnderPressure(
   pod: Readonly<Pod>,

@@ -8,7 +8,7 @@ export interface PodUsage {
   /** The working set. */
   readonly memoryBytes?: number;
   readonly processes?: number;
-  /** The size of the containers' writable layers and logs, and of the pod's own volumes on the disk. */
+  /** The disk usage of the containers' writable layers and logs, and of the pod's local volumes. */
   readonly diskBytes?: number;
   readonly diskFiles?: number;
   readonly containers: readonly ContainerUsage[];
@@ -22,11 +22,11 @@ export interface ContainerUsage {
 
 export interface Candidate {
   readonly pod: Readonly<Pod>;
-  /** Null: nobody knows. Such pods go first. */
+  /** Null if the usage is unknown. Such pods are evicted first. */
   readonly usage: PodUsage | null;
 }
 
-/** The order in which pods go, the first first: who takes more than it asked for, by priority, by how much more. */
+/** Sorts pods into eviction order: those above their request first, then lowest priority, then largest excess. */
 export function rankForEviction<T extends Candidate>(candidates: readonly T[], resource: Starved): T[] {
   const ranked = candidates.map((candidate) => ({ candidate, ...weigh(candidate, resource) }));
   const byExcess = resource === "pids" ? () => 0 : (a: Weight, b: Weight) => Number(b.exceeds) - Number(a.exceeds);
@@ -61,7 +61,7 @@ function usedOf(usage: PodUsage, resource: Starved): number | undefined {
   }
 }
 
-/** Nobody can ask for inodes or processes. */
+/** Returns a pod's request for a resource. It is 0 for inodes and PIDs, which cannot be requested. */
 function requestOf(pod: Readonly<Pod>, resource: Starved): number {
   const request = podRequests(pod).get(resource);
   return request === undefined ? 0 : integerValue(request);

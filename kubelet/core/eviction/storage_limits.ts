@@ -6,24 +6,24 @@ const storage = "ephemeral-storage";
 
 /** A pod's use of the node's disk, in bytes. */
 export interface PodStorage {
-  /** Volumes that are its own, by name; those in memory are none. */
+  /** The size of each local volume by name, excluding memory-backed ones. */
   readonly volumes: ReadonlyMap<string, number>;
   /** The size of each container's writable layer and logs. */
   readonly containers: readonly { readonly name: string; readonly bytes: number }[];
 }
 
-/** Whether anything bounds what the pod keeps on the disk. */
+/** Returns whether the pod has an ephemeral-storage limit or a disk-backed emptyDir with a size limit. */
 export function hasStorageLimits(pod: Readonly<Pod>): boolean {
   return podLimits(pod).has(storage) || (pod.spec?.volumes ?? []).some((volume) => limitedVolume(volume) !== null);
 }
 
 function limitedVolume({ emptyDir }: NonNullable<NonNullable<Pod["spec"]>["volumes"]>[number]): string | null {
-  // One in memory cannot grow beyond its limit.
+  // A memory-backed emptyDir is a tmpfs, which enforces its own limit.
   const limit = emptyDir?.medium === "Memory" ? undefined : emptyDir?.sizeLimit;
   return limit === undefined || parseInteger(limit) <= 0 ? null : limit;
 }
 
-/** Why a pod must go that keeps more on the disk than it may; null: it keeps to its limits. Upstream's order and words. */
+/** Returns the eviction message if a pod exceeds a storage limit, or null. Order and wording match upstream. */
 export function storageExcess(pod: Readonly<Pod>, { volumes, containers }: PodStorage): string | null {
   for (const volume of pod.spec?.volumes ?? []) {
     const limit = limitedVolume(volume);

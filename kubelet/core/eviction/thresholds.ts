@@ -14,7 +14,7 @@ export type Signal = keyof typeof signals;
 export type Pressure = (typeof signals)[Signal]["condition"];
 export type Starved = (typeof signals)[Signal]["resource"];
 
-/** Below this the node evicts at once: so many bytes or pieces, or that part of all there is. */
+/** A hard eviction threshold: an absolute amount or, with `isShare`, a fraction of the capacity. */
 export interface Threshold {
   readonly signal: Signal;
   readonly amount: number;
@@ -28,16 +28,17 @@ export interface Observation {
 
 export type Observations = ReadonlyMap<Signal, Observation>;
 
-/** Upstream's. None for processes. */
+/** Upstream's default thresholds, which include none for PIDs. */
 export const defaultThresholds =
   "memory.available<100Mi,nodefs.available<10%,nodefs.inodesFree<5%,imagefs.available<15%,imagefs.inodesFree<5%";
 
-/** A simulated node never runs out of anything, but keeps a tenth of its disk from pods. */
+/** The thresholds of a simulated node. It never evicts, but 10% of its disk is not allocatable. */
 export const simulatedThresholds = "nodefs.available<10%";
 
 /**
- * `memory.available<100Mi,nodefs.available<10%`, as upstream's `--eviction-hard`; 0% turns a signal off, "" all.
- * @throws {RangeError} in words for the user
+ * Parses upstream's `--eviction-hard` syntax, such as `memory.available<100Mi,nodefs.available<10%`. 0% disables a
+ * signal, and "" disables all.
+ * @throws {RangeError} with a user-facing message
  */
 export function parseThresholds(text: string): Threshold[] {
   const found = new Map<Signal, Threshold>();
@@ -52,7 +53,7 @@ export function parseThresholds(text: string): Threshold[] {
       throw new RangeError(`unsupported eviction signal ${signal}: there are ${Object.keys(signals).join(", ")}`);
     }
     const threshold = value.endsWith("%") ? shareOf(signal, value) : amountOf(signal, value);
-    // One at which all or nothing is enough says nothing.
+    // 0% and 100% both disable the threshold.
     if (threshold.isShare && (threshold.amount === 0 || threshold.amount === 1)) found.delete(signal);
     else found.set(signal, threshold);
   }
@@ -95,9 +96,9 @@ export function crossed(thresholds: readonly Threshold[], observations: Observat
 }
 
 /**
- * The node's conditions: each holds for as long as a threshold is crossed, and for a while longer, so that pods do not come
- * and go.
- * @param seenAtMs changed: when each was last observed
+ * Returns the node's pressure conditions. Each persists for `transitionMs` after its threshold was last crossed, to
+ * prevent flapping.
+ * @param seenAtMs the time at which each was last observed; updated in place
  */
 export function pressuresOf(
   met: readonly Threshold[],
