@@ -51,14 +51,14 @@ export class AutoCompaction {
     const { policy, timers } = this.#parts;
     if (policy.mode === "off") return;
     if (policy.mode === "periodic") return this.#sample(policy.keepMs);
-    if (this.#kept <= policy.keepRevisions) return;
+    if (this.#retainedRevisions <= policy.keepRevisions) return;
     this.#timer = timers.schedule(storeLimits.compactionIntervalMs, () => {
       this.#timer = null;
       this.#compact(this.#parts.state.revision - policy.keepRevisions);
     });
   }
 
-  get #kept(): number {
+  get #retainedRevisions(): number {
     return this.#parts.state.revision - this.#parts.state.compactRevision;
   }
 

@@ -38,27 +38,28 @@ import { WatchHub } from "./watch/hub.ts";
 /** Called when a proposal has been appended to this member's log. Another leader may still overwrite the entry. */
 export type OnAppended = (index: number, term: number) => void;
 
-/** How commands come to be applied: through a replicated log, or at once. */
+/** Applies commands, either through a replicated log or immediately. */
 export interface Consensus {
   /**
-   * @param encoded the command's bytes, when the caller has them @param onAppended hears which entry of the log it became
+   * Proposes a command and resolves with its result.
+   * @param encoded the encoded command, if the caller already has it
    * @throws StoreError NotLeader, NoLeader, Unavailable
    */
   propose(command: Command, encoded?: Uint8Array, onAppended?: OnAppended): Promise<CommandResult>;
-  /** Resolves when this member has applied all that was committed at the call. */
+  /** Resolves when this member has applied everything that was committed at the time of the call. */
   readIndex(): Promise<void>;
   leads(): boolean;
-  /** There is a watch now. */
+  /** Called when the first watch is opened. */
   watched?(): void;
-  /** Takes a snapshot of the machine and cuts the log behind it. Absent: there is no log. */
+  /** Takes a snapshot and truncates the log. It is absent if there is no log. */
   snapshot?(): Promise<void>;
   status(): Pick<StoreStatus, "memberId" | "leaderId" | "term" | "appliedIndex" | "commitIndex" | "isLearner">;
-  /** Absent: there is this one member for ever. */
+  /** Absent for a store with a single, fixed member. */
   readonly membership?: Membership;
 }
 
 export interface FrontDeps extends Pick<Platform, "clock" | "timers" | "random"> {
-  /** Absent: nothing that is proposed here is traced. */
+  /** Traces proposals, if set. */
   readonly tracer?: Tracer;
 }
 
@@ -67,15 +68,15 @@ export interface FrontConfig {
   /** A new leader gives every lease this much on top of its TTL. */
   readonly leaseExtensionMs: number;
   /**
-   * Between two checkpoints of what is left of long leases, so that a new leader does not give them their whole TTL again.
-   * Absent: it does, as with etcd without experimental-enable-lease-checkpoint.
+   * The interval of lease checkpoints, which stop a new leader from resetting long leases to their full TTL. If absent
+   * there are none, as in etcd without experimental-enable-lease-checkpoint.
    */
   readonly leaseCheckpointIntervalMs?: number;
-  /** Above it puts are refused and the NoSpace alarm goes on. Default 2 GiB, etcd's. */
+  /** Above this size, puts are rejected and the NoSpace alarm is raised. Default 2 GiB, as in etcd. */
   readonly quotaBytes?: number;
 }
 
-/** Machine and watch hub of one member, wired to each other; the log is joined on later. */
+/** A member's state machine and watch hub, connected to each other but not yet to a log. */
 export interface MachineParts {
   readonly machine: StoreMachine;
   readonly mvcc: Mvcc;
@@ -85,12 +86,16 @@ export interface MachineParts {
 }
 
 /**
- * Rules that a machine can be made without: mutants, which prove that the checkers check. `endCompactedWatches`: a watch
- * that has fallen behind the compaction is told so. `keepEventsAtCompaction`: events of the compact revision itself stay.
+ * Rules that mutation tests can disable to prove that the checkers work. `endCompactedWatches` fails a watch that has
+ * fallen behind the compaction. `keepEventsAtCompaction` retains the events of the compact revision itself.
  */
 export type MachineRule = "endCompactedWatches" | "keepEventsAtCompaction";
 
-/** @param without only tests pass it @param memory where old values go; absent: they stay in it */
+/**
+ * Creates the state machine and its watch hub.
+ * @param without a rule to disable, for tests only
+ * @param memory lets old values spill to disk. Without it they stay in memory.
+ */
 export function createMachine(
   decode: (bytes: Uint8Array) => Command,
   without?: MachineRule,
@@ -104,11 +109,11 @@ export function createMachine(
 }
 
 /**
- * The Store over one member's machine: reads and watches from its state, writes through the consensus, and the leader's
- * chores (lease expiry, compaction by retention). Shared by the in-memory store and the replicated member.
+ * Implements {@linkcode Store} on one member's state machine, for both the in-memory and the replicated store. Reads
+ * and watches use local state, and writes go through consensus. On the leader it also expires leases and compacts.
  */
 export class StoreFront implements Store {
-  /** It has refused a write for the quota since it started. */
+  /** Whether a write has been rejected for exceeding the quota since startup. */
   hasMetQuota = false;
   readonly membership: Membership;
   readonly #machine: StoreMachine;
@@ -118,7 +123,7 @@ export class StoreFront implements Store {
   readonly #deps: FrontDeps;
   readonly #config: FrontConfig;
   readonly #quotaBytes: number;
-  /** The log keeps a command for longer than the message that brought it should live. */
+  /** Holds copies of proposed commands, because the log would otherwise keep their request buffers alive. */
   readonly #proposed = new BytePool();
   readonly #compaction: AutoCompaction;
   #leading = false;
@@ -157,7 +162,7 @@ export class StoreFront implements Store {
   }
 
   async range(request: RangeRequest): Promise<RangeResponse> {
-    this.#open();
+    this.#assertOpen();
     if (request.serializable !== true) await this.#consensus.readIndex();
     const result = this.#mvcc.range(request);
     if (!result.ok) throw errorOf(result);
@@ -168,13 +173,13 @@ export class StoreFront implements Store {
     return this.txnEncoded(request, undefined, trace);
   }
 
-  /** @param encoded the bytes of the txn command, when the caller has them: they go into the log as they are */
+  /** @param encoded the encoded command, if the caller has it. It is appended to the log unchanged. */
   async txnEncoded(
     request: TxnRequest,
     encoded: Uint8Array | undefined,
     trace: TraceContext | undefined,
   ): Promise<TxnResponse> {
-    this.#open();
+    this.#assertOpen();
     const refusal = checkTxn(request);
     if (refusal !== null) throw errorOf(refusal);
     if (isReadOnly(request)) {
@@ -190,12 +195,12 @@ export class StoreFront implements Store {
     const kept = encoded && this.#proposed.copy(encoded);
     if (kept !== undefined) this.#machine.expect(kept, command);
     const { tracer } = this.#deps;
-    if (trace !== undefined && tracer !== undefined) return await this.#traced(tracer, trace, command, kept);
+    if (trace !== undefined && tracer !== undefined) return await this.#proposeTraced(tracer, trace, command, kept);
     return txnOf(await this.#consensus.propose(command, kept));
   }
 
-  /** The span ends when the entry is applied, in the turn that has learnt of its commit. */
-  async #traced(
+  /** Proposes a transaction in a tracing span, which ends when the entry is applied. */
+  async #proposeTraced(
     tracer: Tracer,
     parent: TraceContext,
     command: Command,
@@ -236,7 +241,7 @@ export class StoreFront implements Store {
     return {
       cancel: () => this.#hub.cancel(watcher),
       requestProgress: () => {
-        // The progress asked for is that of the whole store, not of a member that lags: first catch up with the leader.
+        // Catch up with the leader first, so that a lagging member does not report stale progress.
         this.#consensus.readIndex().catch(() => {}).then(() => {
           this.#hub.requestProgress(watcher);
           if (this.#hub.behind) this.#queueSync();
@@ -246,7 +251,7 @@ export class StoreFront implements Store {
   }
 
   async leaseGrant(ttlSeconds: number, id: LeaseId = 0n): Promise<LeaseGrantResponse> {
-    this.#open();
+    this.#assertOpen();
     const chosen = id === 0n ? this.#freeLeaseId() : id;
     const result = await this.#consensus.propose({ kind: "leaseGrant", id: chosen, ttlSeconds });
     if (!result.ok) throw errorOf(result);
@@ -254,21 +259,21 @@ export class StoreFront implements Store {
   }
 
   async leaseRevoke(id: LeaseId): Promise<void> {
-    this.#open();
+    this.#assertOpen();
     const result = await this.#consensus.propose({ kind: "leaseRevoke", id });
     if (!result.ok) throw errorOf(result);
   }
 
   async leaseKeepAlive(id: LeaseId): Promise<number> {
-    this.#open();
+    this.#assertOpen();
     if (!this.#consensus.leads()) throw new StoreError("NotLeader", "Cannot renew a lease: this member does not lead");
     if (this.#mvcc.leases.checkpointSeconds(id) > 0) {
-      // First for everyone: a leader that comes right after must not end what was renewed.
+      // Clear the checkpoint through the log first, so that a new leader cannot expire the renewed lease early.
       await this.#consensus.propose({ kind: "leaseCheckpoint", leases: [{ id, remainingSeconds: 0 }] });
     }
     let ttlSeconds = this.#mvcc.leases.renew(id, this.#deps.clock.monotonic());
     if (ttlSeconds === undefined) {
-      // A new leader may not have applied yet that it was granted.
+      // A new leader may not have applied the grant yet.
       await this.#consensus.readIndex();
       ttlSeconds = this.#mvcc.leases.renew(id, this.#deps.clock.monotonic());
     }
@@ -279,7 +284,7 @@ export class StoreFront implements Store {
   }
 
   async leaseTimeToLive(id: LeaseId, options: { readonly keys?: boolean } = {}): Promise<LeaseTimeToLive> {
-    this.#open();
+    this.#assertOpen();
     if (!this.#consensus.leads()) {
       throw new StoreError("NotLeader", "Cannot tell a lease's time: only the leader knows");
     }
@@ -295,13 +300,13 @@ export class StoreFront implements Store {
   }
 
   async leases(): Promise<readonly LeaseId[]> {
-    this.#open();
+    this.#assertOpen();
     await this.#consensus.readIndex();
     return this.#mvcc.leases.ids();
   }
 
   async hashKv(revision = 0): Promise<HashKvResponse> {
-    this.#open();
+    this.#assertOpen();
     const range = this.#mvcc.range({ key: new Uint8Array(1), revision, countOnly: true });
     if (!range.ok) throw errorOf(range);
     const current = this.#mvcc.revision;
@@ -311,7 +316,7 @@ export class StoreFront implements Store {
   }
 
   async alarm(request: AlarmRequest): Promise<readonly Alarm[]> {
-    this.#open();
+    this.#assertOpen();
     if (request.action === "list") {
       await this.#consensus.readIndex();
       return this.#mvcc.alarms.list();
@@ -322,19 +327,19 @@ export class StoreFront implements Store {
     return result.kind === "alarm" ? result.changed : [];
   }
 
-  /** This member, or the one named, is in trouble: lets everyone know, if it can. Asked again by the next one who notices. */
+  /** Proposes an alarm for this member or `memberId`. A failure is ignored, because the next detection retries. */
   raiseAlarm(kind: Alarm["kind"], memberId: string = this.#consensus.status().memberId): void {
     if (this.#mvcc.alarms.list().some((alarm) => alarm.memberId === memberId && alarm.kind === kind)) return;
     this.#consensus.propose({ kind: "alarm", action: "activate", memberId, alarm: kind }).catch(() => {});
   }
 
-  /** The member named is out of trouble. Asked again until it is heard. */
+  /** Proposes to clear a member's alarm. A failure is ignored, because the member repeats its request. */
   endAlarm(kind: Alarm["kind"], memberId: string): void {
     this.#consensus.propose({ kind: "alarm", action: "disarm", memberId, alarm: kind }).catch(() => {});
   }
 
   async compact(revision: number): Promise<void> {
-    this.#open();
+    this.#assertOpen();
     const result = await this.#consensus.propose({ kind: "compact", revision });
     if (!result.ok) throw errorOf(result);
   }
@@ -354,9 +359,9 @@ export class StoreFront implements Store {
     };
   }
 
-  /** One at a time: whoever asks meanwhile waits for the same. */
+  /** Defragments this member. Concurrent callers share one run. */
   defragment(): Promise<void> {
-    this.#open();
+    this.#assertOpen();
     this.#defragmenting ??= defragment({
       mvcc: this.#mvcc,
       timers: this.#deps.timers,
@@ -374,12 +379,12 @@ export class StoreFront implements Store {
     this.#hub.closeAll(new StoreError("Unavailable", "The store was closed"));
   }
 
-  /** Ends every watch; their owners watch again elsewhere. For a member that has lost the others. */
+  /** Fails every watch with Unavailable, so that clients of an isolated member reconnect to another. */
   closeWatches(message: string): void {
     this.#hub.closeAll(new StoreError("Unavailable", message));
   }
 
-  /** Tells the front whether its member leads: only a leader ends leases and compacts. */
+  /** Called when leadership changes. Only the leader expires leases and compacts. */
   setLeading(leading: boolean): void {
     if (leading === this.#leading) return;
     this.#leading = leading;
@@ -394,14 +399,14 @@ export class StoreFront implements Store {
     }
   }
 
-  #open(): void {
+  #assertOpen(): void {
     if (this.#closed) throw new StoreError("Unavailable", "Cannot use the store: it is closed");
   }
 
   #afterApply(command: Command | null): void {
     if (this.#leading && command !== null) {
       if (command.kind === "leaseGrant") this.#mvcc.leases.start(command.id, this.#deps.clock.monotonic());
-      if (command.kind === "leaseCheckpoint") this.#renewed(command.leases);
+      if (command.kind === "leaseCheckpoint") this.#applyRenewals(command.leases);
       if (command.kind === "leaseGrant") this.#armLeases();
       else this.#compaction.written();
     }
@@ -410,8 +415,8 @@ export class StoreFront implements Store {
     if (this.#syncTimer === null) this.#queueSyncSoon();
   }
 
-  /** Renewals that the leader before had answered, and that this one had not applied when it began to count. */
-  #renewed(leases: readonly LeaseCheckpoint[]): void {
+  /** Applies renewals that the previous leader acknowledged but this member had not applied when it took over. */
+  #applyRenewals(leases: readonly LeaseCheckpoint[]): void {
     for (const { id, remainingSeconds } of leases) {
       if (remainingSeconds === 0) this.#mvcc.leases.renew(id, this.#deps.clock.monotonic());
     }
@@ -426,7 +431,7 @@ export class StoreFront implements Store {
     });
   }
 
-  /** After the watches of this command were served. */
+  /** Syncs lagging watches in a microtask, after the current command's events have been delivered. */
   #queueSyncSoon(): void {
     queueMicrotask(() => {
       if (this.#hub.behind && this.#syncTimer === null && !this.#syncQueued) this.#sync();
@@ -469,7 +474,7 @@ export class StoreFront implements Store {
     });
   }
 
-  /** Frees what a compaction left, a little at a time, so that a large one does not stop the event loop. */
+  /** Frees compacted versions in small steps, so that a large compaction does not block the event loop. */
   #armFree(): void {
     this.#freeTimer ??= this.#deps.timers.schedule(storeLimits.compactionStepMs, () => {
       this.#freeTimer = null;

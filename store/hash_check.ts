@@ -8,23 +8,23 @@ import { asInteger, asText } from "./wire.ts";
 export interface HashCheckParts {
   readonly id: string;
   readonly mvcc: Mvcc;
-  /** Everyone who belongs to the cluster, this member too. */
+  /** Returns all members, including this one. */
   readonly members: () => readonly string[];
-  /** Whether a note would arrive: others are not asked. */
+  /** Whether a member is connected. Disconnected members are skipped. */
   readonly connected: (member: string) => boolean;
   readonly appliedIndex: () => number;
-  /** To one other member; may get lost. */
+  /** Sends a message to another member, without a delivery guarantee. */
   readonly tell: (member: string, note: Uint8Array) => void;
-  /** @param member "" when it is not known which one is wrong */
+  /** Raises the Corrupt alarm for `member`, which is "" if the faulty member is unknown. */
   readonly raise: (member: string) => void;
   readonly timers: Timers;
   readonly log: Log;
-  /** Between two looks; 0: it never looks. */
+  /** The interval between checks. 0 disables them. */
   readonly intervalMs: number;
 }
 
 /** The leader's request for the hash of these keys, from a member that has applied `index`. */
-interface Question {
+interface HashRequest {
   readonly number: number;
   readonly index: number;
   readonly revision: number;
@@ -34,42 +34,42 @@ interface Question {
 }
 
 interface Round {
-  readonly question: Question;
+  readonly question: HashRequest;
   readonly asked: readonly string[];
-  /** How many belong to the cluster. */
+  /** The number of members in the cluster. */
   readonly size: number;
-  /** Own hash and those answered; null: it cannot tell, for it has compacted since. */
+  /** The hashes by member, including our own. Null means that the member has compacted since and cannot compare. */
   readonly hashes: Map<string, number | null>;
 }
 
 /**
- * Finds members whose data differ, as etcd's periodic corruption check does: the leader has all hash the same keys at the
- * same revision and raises the Corrupt alarm of those whom a majority contradicts.
+ * Detects members whose data differs, like etcd's periodic corruption check. The leader has every member hash the same
+ * keys at the same revision, and raises the Corrupt alarm for those that disagree with a majority.
  *
- * One question covers a bounded stretch of keys, so that nobody's event loop stands still over a large store; one look is
- * a bounded number of questions, and the next goes on where it ended. A store within that bound is seen whole each time.
- * What is compared is applied and so committed, whoever leads by now: a deposed leader's finding is as true.
+ * Each request covers a bounded key range, so that it cannot block the event loop. Each check sends a bounded number of
+ * requests, and the next check continues from there. Only committed data is compared, so even a deposed leader's result
+ * is valid.
  */
 export class HashCheck {
   readonly #parts: HashCheckParts;
-  #look: Timer | null = null;
+  #checkTimer: Timer | null = null;
   #retry: Timer | null = null;
   #round: Round | null = null;
   #number = 0;
-  /** Where the next question begins. */
+  /** The first key of the next request. */
   #from = "";
-  /** Left in this look. */
-  #questions = 0;
+  /** The number of requests left in this check. */
+  #requestsLeft = 0;
 
   constructor(parts: HashCheckParts) {
     this.#parts = parts;
   }
 
   setLeading(leading: boolean): void {
-    this.#look?.cancel();
-    this.#look = null;
+    this.#checkTimer?.cancel();
+    this.#checkTimer = null;
     this.#round = null;
-    if (leading && this.#parts.intervalMs > 0) this.#armLook();
+    if (leading && this.#parts.intervalMs > 0) this.#scheduleCheck();
   }
 
   close(): void {
@@ -77,46 +77,46 @@ export class HashCheck {
     this.#retry?.cancel();
   }
 
-  /** @throws WireError */
+  /** Handles a hash request or response from a peer. @throws WireError */
   heard(from: string, kind: number, fields: readonly unknown[]): void {
-    if (kind === noteKind.hashQuestion) this.#answer(from, asQuestion(fields), storeLimits.hashCheckAnswerTries);
+    if (kind === noteKind.hashQuestion) this.#respond(from, asHashRequest(fields), storeLimits.hashCheckAnswerTries);
     if (kind !== noteKind.hashAnswer) return;
-    this.#answered(from, asQuestion(fields.slice(1)), fields[0] === null ? null : asInteger(fields[0]));
+    this.#onResponse(from, asHashRequest(fields.slice(1)), fields[0] === null ? null : asInteger(fields[0]));
   }
 
-  #armLook(): void {
-    this.#look = this.#parts.timers.schedule(this.#parts.intervalMs, () => {
-      this.#armLook();
-      this.#judge(); // who has not answered by now is not waited for
-      this.#questions = storeLimits.hashCheckQuestions;
-      this.#ask();
+  #scheduleCheck(): void {
+    this.#checkTimer = this.#parts.timers.schedule(this.#parts.intervalMs, () => {
+      this.#scheduleCheck();
+      this.#compareHashes(); // Finish the previous round without the members that have not responded.
+      this.#requestsLeft = storeLimits.hashCheckQuestions;
+      this.#sendRequest();
     });
   }
 
-  #ask(): void {
+  #sendRequest(): void {
     const { id, mvcc, members, connected, appliedIndex } = this.#parts;
     const all = members();
     const others = all.filter((member) => member !== id && connected(member));
-    if (others.length === 0 || this.#questions-- <= 0) return;
+    if (others.length === 0 || this.#requestsLeft-- <= 0) return;
     const from = this.#from;
     const { revision, compactRevision } = mvcc;
     const own = hashSection(mvcc, revision, { from, to: null }, storeLimits.hashCheckBytes);
     const question = { number: ++this.#number, index: appliedIndex(), revision, compactRevision, from, to: own.next };
     this.#from = own.next ?? "";
-    if (own.next === null) this.#questions = 0;
+    if (own.next === null) this.#requestsLeft = 0;
     this.#round = { question, asked: others, size: all.length, hashes: new Map([[id, own.hash]]) };
     const note = encodeNote(noteKind.hashQuestion, ...Object.values(question));
     for (const member of others) this.#parts.tell(member, note);
   }
 
-  /** A member that is a little behind tries again: under load every one is, by what is on its way. */
-  #answer(to: string, question: Question, tries: number): void {
+  /** Responds to a hash request. It retries while this member lags behind `index`, which is normal under load. */
+  #respond(to: string, question: HashRequest, tries: number): void {
     const { mvcc, appliedIndex, timers } = this.#parts;
     this.#retry?.cancel();
     this.#retry = null;
     if (appliedIndex() < question.index) {
       if (tries === 0) return;
-      const again = () => this.#answer(to, question, tries - 1);
+      const again = () => this.#respond(to, question, tries - 1);
       this.#retry = timers.schedule(storeLimits.hashCheckAnswerMs, again);
       return;
     }
@@ -125,17 +125,17 @@ export class HashCheck {
     this.#parts.tell(to, encodeNote(noteKind.hashAnswer, hash, ...Object.values(question)));
   }
 
-  /** A member that was behind may answer late, to a question of an earlier life of this one: numbers begin anew then. */
-  #answered(from: string, question: Question, hash: number | null): void {
+  /** Records a response. The whole request is compared, because request numbers restart with the process. */
+  #onResponse(from: string, question: HashRequest, hash: number | null): void {
     const round = this.#round;
     if (round === null || !isSame(round.question, question) || !round.asked.includes(from)) return;
     round.hashes.set(from, hash);
     if (round.hashes.size <= round.asked.length) return;
-    this.#judge();
-    this.#ask();
+    this.#compareHashes();
+    this.#sendRequest();
   }
 
-  #judge(): void {
+  #compareHashes(): void {
     const round = this.#round;
     this.#round = null;
     if (round === null) return;
@@ -154,12 +154,12 @@ export class HashCheck {
   }
 }
 
-function isSame(a: Question, b: Question): boolean {
+function isSame(a: HashRequest, b: HashRequest): boolean {
   return a.number === b.number && a.index === b.index && a.revision === b.revision &&
     a.compactRevision === b.compactRevision && a.from === b.from && a.to === b.to;
 }
 
-function asQuestion(fields: readonly unknown[]): Question {
+function asHashRequest(fields: readonly unknown[]): HashRequest {
   return {
     number: asInteger(fields[0]),
     index: asInteger(fields[1]),

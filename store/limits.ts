@@ -4,22 +4,20 @@ import { invariant } from "../base/assert.ts";
 export const storeLimits = {
   /** One encoded transaction; etcd's default (1.5 MiB). */
   requestBytesMax: 1_572_864,
-  /** Comparisons or operations in one branch of a transaction; etcd's default. Nested ones share the outer's budget. */
+  /** The most comparisons or operations per transaction branch, as in etcd. Nested transactions share the budget. */
   txnOperationsMax: 128,
-  /** Puts are refused above this; deletes and compaction go on. etcd's default quota. */
+  /** The default quota, as in etcd. Above it puts are rejected, but deletes and compaction still work. */
   databaseBytesMax: 2 * 1024 ** 3,
-  /** A range that would answer with more over the wire is refused with TooLarge: the caller pages with `limit`. */
+  /** A larger range response fails with TooLarge, so callers must paginate with `limit`. */
   rangeResponseBytesMax: 128 * 1024 ** 2,
-  /** Longer messages leave as several frames. */
+  /** Longer messages are split into several frames. */
   fragmentBytesMax: 4 * 1024 ** 2,
-  /** The largest message that is assembled from fragments. Beyond it the other end is cut off. */
+  /** The largest message that is reassembled from fragments. A larger one closes the connection. */
   messageBytesMax: 512 * 1024 ** 2,
-  /** A pair from a message over this is copied, so that one kept pair does not keep a whole page of them alive. */
+  /** Pairs are copied out of larger messages, so that one retained pair does not keep the whole message alive. */
   sharedMessageBytesMax: 64 * 1024,
 
-  /**
-   * A full read of the store goes in pages. These are the bytes of a page, and the pairs of the first and of any page.
-   */
+  /** Paging for full reads of the store: the target page size, and the key limits of the first and later pages. */
   pageBytes: 1024 ** 2,
   pageKeysFirst: 100,
   pageKeysMax: 1_000,
@@ -30,14 +28,14 @@ export const storeLimits = {
   leaseExpiryIntervalMs: 500,
   /** Leases proposed for revocation in one interval. */
   leaseExpiryBatch: 500,
-  /** How much of a lease's time a change of leaders may give back where leases are checkpointed; etcd's default. */
+  /** The lease checkpoint interval, which bounds how far a leader change extends a lease. It is etcd's default. */
   leaseCheckpointIntervalMs: 300_000,
   /** Leases in one checkpoint; etcd's maximum. */
   leaseCheckpointBatch: 1_000,
 
   /** History entries one pass over unsynced watches may look at before it yields the event loop. */
   watchSyncBudgetEntries: 20_000,
-  /** A catch-up delivery is cut at the first whole revision at or over either. */
+  /** A catch-up batch ends at the first revision boundary after reaching either limit. */
   watchDeliveryEventsMax: 1_000,
   watchDeliveryBytesMax: 1024 ** 2,
   watchSyncRetryMs: 10,
@@ -45,75 +43,72 @@ export const storeLimits = {
   watchesPerConnectionMax: 10_000,
   /** Above this many queued bytes a connection's watches wait and catch up from history. */
   connectionCongestedBytes: 4 * 1024 ** 2,
-  /** Above this the other end is taken for dead and the connection is closed. */
+  /** A connection with more queued bytes is considered dead and is closed. */
   connectionBufferedBytesMax: 256 * 1024 ** 2,
-  /** Requests of one connection that wait for an answer; more are answered Overloaded. */
+  /** The most pending requests per connection. Further ones fail with Overloaded. */
   connectionInFlightMax: 4_096,
   connectionsMax: 1_024,
 
-  /**
-   * The most requests in flight on one client connection. It is below the server's limit, so that the client meets it
-   * first.
-   */
+  /** The most requests in flight per client connection. It is below the server's limit, so it is reached first. */
   clientInFlightMax: 2_048,
-  /** Calls of one client that wait for a leader to appear. */
+  /** The most calls per client that may wait for a leader. */
   clientWaitingMax: 8_192,
   clientReconnect: { initialMs: 10, maxMs: 500 },
   clientRetryMs: 10,
-  /** After another member became leader, what the old one has not answered by then counts as lost. */
+  /** How long after a leader change the client still waits for responses from the old leader. */
   clientLeaderGraceMs: 300,
   clientSweepMs: 100,
-  /** A client wakes resting members when a call has had no response for so long. */
+  /** After this long without a response, a client wakes quiescent members so that they check on the leader. */
   clientOverdueMs: 25,
-  /** A leader that no connection leads to for so long may be a new member. */
+  /** After this long without a connection to the leader, a client suspects that it is a new member. */
   clientMembersMs: 500,
-  /** Members a client keeps connections to, those that it was told of included. */
+  /** The most members that a client connects to, including discovered ones. */
   clientEndpointsMax: 16,
   requestTimeoutMs: 5_000,
-  /** A server says at least this often who leads; a client takes a link silent for the other for dead. */
+  /** Servers report the leader every `serverBeatMs`. A client drops a connection after `clientSilenceMs` of silence. */
   serverBeatMs: 1_000,
   clientSilenceMs: 4_000,
   /** A member that has known no leader for this many election timeouts ends its watches. */
   leaderlessElections: 8,
 
-  /** Revisions of history the leader keeps when nobody else compacts. */
+  /** The revisions of history that automatic compaction retains. */
   compactionRetentionRevisions: 100_000,
   compactionIntervalMs: 10_000,
-  /** Steps into which compaction by age divides its period: history is kept for at most one more. */
+  /** The samples per retention period in periodic compaction. History is kept at most one sample interval too long. */
   compactionSamples: 10,
-  /** Values of the newest history that stay in memory; those of older superseded versions overflow to the disk. */
+  /** How much recent history stays in memory. The values of older, superseded versions spill to disk. */
   historyResidentBytes: 4 * 1024 ** 2,
   historyResidentEntries: 1_024,
-  /** Shorter values are not worth an entry of their own. */
+  /** Shorter values stay in memory, because spilling them would not save anything. */
   overflowValueBytesMin: 128,
-  /** Small: it is given back as a whole, and what has rested is sent to the disk a file at a time. */
+  /** Overflow files are small, because they are freed and flushed one whole file at a time. */
   overflowFileBytes: 4 * 1024 ** 2,
   /** History entries freed per applied command and per idle step after a compaction. */
   compactionStepEntries: 256,
   compactionStepMs: 2,
 
-  /** Defragmentation, at once: values moved, or their bytes; then it lets others go on for so long. */
+  /** Defragmentation pauses for `defragmentPauseMs` after moving this many values or bytes. */
   defragmentStepValues: 256,
   defragmentStepBytes: 256 * 1024,
   defragmentPauseMs: 2,
-  /** How long a client waits for its end. */
+  /** The client's timeout for a defragmentation. */
   defragmentTimeoutMs: 600_000,
 
-  /** A member whose disk is full tells the leader so many times, so often. */
+  /** How many times, and at what interval, a member reports its full disk to the leader. */
   noSpaceTries: 5,
   noSpaceRetryMs: 200,
-  /** How often it looks whether there is disk space again. */
+  /** How often a member with a full disk checks for free space. */
   spaceCheckMs: 2_000,
 
-  /** Between two comparisons of the members' data. */
+  /** The interval of the corruption check. */
   hashCheckIntervalMs: 10_000,
   /**
-   * Keys and values that one question covers, and questions in one comparison: 16 MiB each time. Little at once: old values
-   * may have to come from the disk, one by one.
+   * The data covered by one hash request, and the requests per check (16 MiB in total). Requests are small because old
+   * values may have to be read from disk one by one.
    */
   hashCheckBytes: 64 * 1024,
   hashCheckQuestions: 256,
-  /** How long a member that is behind has to catch up with a question. */
+  /** The retry interval and count for a member that must catch up before it can respond to a hash request. */
   hashCheckAnswerMs: 20,
   hashCheckAnswerTries: 50,
 } as const;

@@ -13,21 +13,21 @@ export interface LinkDeps extends Pick<Platform, "clock" | "timers" | "random"> 
 /** A member's report of the current leader. */
 export interface LeaderHint {
   readonly memberId: string;
-  /** "": it knows of none. */
+  /** "" if the member knows no leader. */
   readonly leaderId: string;
   readonly term: number;
-  /** Whether the member's heartbeats are slow, so that it must be told when a call is overdue. */
+  /** Whether the member is quiescent (slow heartbeats), so that the client must report overdue calls to it. */
   readonly isResting: boolean;
 }
 
-/** The link broke, or its member no longer leads, before the answer came: whether the call ran is not known. */
+/** The connection broke or the leader changed before a response arrived. The call may or may not have run. */
 export class LostError extends Error {
   override readonly name = "LostError";
 }
 
 export interface Reply {
   readonly fields: unknown;
-  /** The message is long: pairs kept from it must be copies. */
+  /** Whether the message is so large that retained pairs must be copied out of it. */
   readonly copy: boolean;
 }
 
@@ -37,7 +37,7 @@ interface Pending {
   readonly deadlineMs: number;
 }
 
-/** One client's connection to one member; dials again, with growing pauses, as long as it is open. */
+/** A client's connection to one member. It reconnects with back-off until it is closed. */
 export class Link {
   readonly #endpoint: Address;
   readonly #clusterId: string | undefined;
@@ -48,10 +48,10 @@ export class Link {
   #connection: FrameConnection | null = null;
   #abort: AbortController | null = null;
   #reader = new MessageReader();
-  #news: LeaderHint | null = null;
+  #leaderHint: LeaderHint | null = null;
   #nextId = 1;
   #sweepAtMs = 0;
-  #heardMs = 0;
+  #lastReceivedMs = 0;
   #sweep: Timer | null = null;
   #redial: Timer | null = null;
   #redials = 0;
@@ -65,21 +65,21 @@ export class Link {
     void this.#dial();
   }
 
-  /** Connected, and the member has said who it is. */
+  /** Whether the link is connected and the member has identified itself. */
   get up(): boolean {
-    return this.#news !== null;
+    return this.#leaderHint !== null;
   }
 
-  /** Null while not connected. */
+  /** The member's latest leader report, or null while disconnected. */
   get news(): LeaderHint | null {
-    return this.#news;
+    return this.#leaderHint;
   }
 
   get inFlight(): number {
     return this.#pending.size;
   }
 
-  /** Rejects with the server's StoreError, or LostError when no answer came before the end of the link or `deadlineMs`. */
+  /** Sends a request. Rejects with the server's StoreError, or with LostError on a disconnect or at `deadlineMs`. */
   call(kind: number, args: readonly unknown[], deadlineMs: number): Promise<Reply> {
     const connection = this.#connection;
     if (connection === null) return Promise.reject(new StoreError("NoLeader", `No connection to ${this.#endpoint}`));
@@ -92,7 +92,7 @@ export class Link {
     });
   }
 
-  /** Null when not connected. The sink's `onClose` comes at the latest with the end of the link. */
+  /** Starts a watch, or returns null if disconnected. The sink's `onClose` is called if the connection ends. */
   watch(request: WatchRequest, sink: WatchSink): { cancel(): void; requestProgress(): void } | null {
     const connection = this.#connection;
     if (connection === null) return null;
@@ -111,12 +111,12 @@ export class Link {
     };
   }
 
-  /** Wakes the member if it rests, so that it looks whether the leader is still there. */
+  /** Wakes a quiescent member, so that it checks whether the leader is still alive. */
   reportOverdue(): void {
-    if (this.#news?.isResting) this.#connection?.send(pack([overdueCode, 0]));
+    if (this.#leaderHint?.isResting) this.#connection?.send(pack([overdueCode, 0]));
   }
 
-  /** Gives up on what was asked so far. */
+  /** Fails all pending calls with LostError. */
   abandon(): void {
     this.#failPending(`${this.#endpoint} no longer leads and has not answered`);
   }
@@ -131,7 +131,7 @@ export class Link {
   async #dial(): Promise<void> {
     const abort = new AbortController();
     this.#abort = abort;
-    // A dial that hangs must not keep this member out for ever.
+    // Time out the dial, so that a hang cannot block reconnecting.
     const timer = this.#deps.timers.schedule(storeLimits.clientSilenceMs, () => abort.abort(new Error("timed out")));
     try {
       const connection = await this.#deps.routes.dial(this.#endpoint, abort.signal);
@@ -147,7 +147,7 @@ export class Link {
   #connect(connection: FrameConnection): void {
     this.#connection = connection;
     this.#reader = new MessageReader();
-    this.#heardMs = this.#deps.clock.monotonic();
+    this.#lastReceivedMs = this.#deps.clock.monotonic();
     connection.onFrame = (frame) => this.#onFrame(frame);
     connection.onClose = () => {
       if (this.#connection === connection) this.#drop("the connection ended");
@@ -165,7 +165,7 @@ export class Link {
     const connection = this.#connection;
     if (connection === null) return;
     this.#connection = null;
-    this.#news = null;
+    this.#leaderHint = null;
     this.#sweep?.cancel();
     connection.close();
     this.#failPending(`${this.#endpoint}: ${why}`);
@@ -174,7 +174,7 @@ export class Link {
     this.endWatches(why);
   }
 
-  /** Ends the link's watches, whose owners continue on another. */
+  /** Fails this link's watches with Unavailable, so that their callers resume them on another link. */
   endWatches(why: string): void {
     const watches = [...this.#watches.values()];
     for (const id of this.#watches.keys()) this.#connection?.send(pack([watchCode.cancel, id]));
@@ -188,16 +188,16 @@ export class Link {
     for (const each of pending) each.reject(new LostError(message));
   }
 
-  /** For when something may be overdue, so that an idle link wakes nobody ten times a second. */
+  /** Schedules the timeout check for the earliest deadline, so that an idle link does not poll. */
   #scheduleSweep(): void {
-    let dueMs = this.#heardMs + storeLimits.clientSilenceMs;
+    let dueMs = this.#lastReceivedMs + storeLimits.clientSilenceMs;
     for (const { deadlineMs } of this.#pending.values()) dueMs = Math.min(dueMs, deadlineMs);
     const nowMs = this.#deps.clock.monotonic();
     this.#sweepAtMs = Math.max(dueMs, nowMs + storeLimits.clientSweepMs);
     this.#sweep?.cancel();
     this.#sweep = this.#deps.timers.schedule(this.#sweepAtMs - nowMs, () => {
       const now = this.#deps.clock.monotonic();
-      if (now - this.#heardMs > storeLimits.clientSilenceMs) return this.#drop("it has been silent too long");
+      if (now - this.#lastReceivedMs > storeLimits.clientSilenceMs) return this.#drop("it has been silent too long");
       for (const [id, each] of this.#pending) {
         if (each.deadlineMs > now) continue;
         this.#pending.delete(id);
@@ -208,7 +208,7 @@ export class Link {
   }
 
   #onFrame(frame: Uint8Array): void {
-    this.#heardMs = this.#deps.clock.monotonic();
+    this.#lastReceivedMs = this.#deps.clock.monotonic();
     try {
       const message = this.#reader.push(frame);
       if (message !== null) this.#onMessage(message);
@@ -233,10 +233,10 @@ export class Link {
         return pending?.reject(asError(asArray(message[2])));
       }
       case answer.leader: {
-        // Members of earlier releases do not name their store.
+        // Members from earlier releases do not send a cluster ID.
         const isOther = this.#clusterId !== undefined && (message[5] ?? this.#clusterId) !== this.#clusterId;
         if (isOther) return this.#drop("it belongs to another store");
-        this.#news = {
+        this.#leaderHint = {
           memberId: asText(message[2]),
           leaderId: asText(message[3]),
           term: asInteger(message[4]),

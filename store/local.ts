@@ -8,7 +8,7 @@ import { decodeCommand, encodeCommand } from "./wire.ts";
 export type LocalStoreDeps = FrontDeps;
 
 export interface LocalStore extends Store {
-  /** Equal in stores that hold the same pairs, history and leases. Costs a whole snapshot. */
+  /** Returns a hash of the pairs, history and leases. It costs as much as a full snapshot. */
   stateHash(): string;
   /** The whole state, for the `snapshot` option of another local store. */
   snapshotBytes(): Uint8Array;
@@ -21,15 +21,15 @@ export interface LocalStoreOptions {
   readonly snapshot?: Uint8Array | undefined;
   /** Encoded commands that are applied on top of `snapshot`, as `onCommand` was given them. */
   readonly commands?: Iterable<Uint8Array> | undefined;
-  /** Is given each command before it is applied. If it throws, the command fails and changes nothing. */
+  /** Called with each command before it is applied. If it throws, the command fails and changes nothing. */
   readonly onCommand?: ((encoded: Uint8Array) => void) | undefined;
   /** The revision of the empty store. Default 1. */
   readonly revision?: number | undefined;
 }
 
 /**
- * The whole store in memory, in one process: the machine, watches and leases of a member, without a log. Nothing outlives
- * it. It holds timers only while there are leases to expire or watches to catch up; `close` ends them.
+ * Creates a non-durable, in-memory store with a member's state machine, watches and leases, but no log. It holds timers
+ * only while there are leases or lagging watches, and `close` cancels them.
  */
 export function createLocalStore(
   deps: LocalStoreDeps,

@@ -23,9 +23,9 @@ import { decodeCommand, encodeCommand, WireError } from "./wire.ts";
 export interface MemberConfig extends Omit<ReplicaConfig, "logOverflow"> {
   /** The leader's policy for automatic compaction. By default it keeps 100,000 revisions. */
   readonly compaction?: CompactionPolicy;
-  /** Between two comparisons of the members' data by the leader (etcd: corrupt-check-time); 0: none. Default 10 s. */
+  /** The interval of the leader's corruption check (etcd: corrupt-check-time). 0 disables it. Default 10 s. */
   readonly hashCheckIntervalMs?: number;
-  /** Values of superseded versions kept in memory, the newest; older ones are on the disk. Default 4 MiB. */
+  /** The memory for the newest superseded values. Older ones spill to disk. Default 4 MiB. */
   readonly historyResidentBytes?: number;
   /**
    * The remaining TTL of leases longer than this survives a change of leaders (etcd:
@@ -35,33 +35,33 @@ export interface MemberConfig extends Omit<ReplicaConfig, "logOverflow"> {
   readonly leaseCheckpointIntervalMs?: number;
   /** Default 1, as in etcd. */
   readonly maxLearners?: number;
-  /** Above so many bytes puts are refused and the NoSpace alarm goes on. Default 2 GiB. */
+  /** Above this size, puts are rejected and the NoSpace alarm is raised. Default 2 GiB. */
   readonly quotaBytes?: number;
 }
 
 /** Only tests pass this. */
 export interface MemberTesting extends ReplicaTesting {
   readonly withoutInMachine?: MachineRule;
-  /** Hands out the data, so that a test can spoil them. */
+  /** Called with the MVCC state, so that a test can corrupt it. */
   readonly onData?: (mvcc: Mvcc) => void;
 }
 
 export interface Member extends Component {
-  /** This member's own door. Writes only while it leads: others reject with NotLeader. */
+  /** In-process access to this member. Writes reject with NotLeader unless it is the leader. */
   readonly store: Store;
   status(): StoreStatus;
-  /** @returns what unsubscribes */
+  /** Subscribes to leader changes. Returns a function that unsubscribes. */
   onLeaderChange(listener: () => void): () => void;
-  /** Equal on members that have applied the same entries. Costs a whole snapshot. */
+  /** Returns a hash that is equal on members that applied the same entries. It costs as much as a full snapshot. */
   stateHash(): string;
-  /** Settles, with the reason, when the member stopped itself: its disk failed or a bug showed. Restart the process. */
+  /** Resolves with the error if the member stops itself after a disk failure or a bug. Restart the process then. */
   readonly failed: Promise<Error>;
 }
 
 /**
- * One member of the replicated store: log, machine, watches and leases, and a server for clients. Ready when it listens;
- * whether it can serve depends on the others.
- * @throws StoreError or DiskError when the data directory cannot be used, NetworkError when an address cannot
+ * Starts a member of the replicated store, with its log, state machine and client server. It is ready once it listens,
+ * even without a quorum.
+ * @throws StoreError or DiskError if the data directory is unusable, or NetworkError if an address is
  */
 export async function startMember(
   config: MemberConfig,
@@ -118,7 +118,7 @@ export async function startMember(
     log: platform.log,
     intervalMs: config.hashCheckIntervalMs ?? storeLimits.hashCheckIntervalMs,
   });
-  const warden = new NoSpaceMonitor({
+  const noSpaceMonitor = new NoSpaceMonitor({
     id: config.id,
     leaderId: () => replica.status().leaderId,
     raised: () => machine.mvcc.alarms.list().some(({ memberId, kind }) => memberId === config.id && kind === "NoSpace"),
@@ -154,8 +154,8 @@ export async function startMember(
     hashCheck.setLeading(leaderId === config.id);
     server.leaderChanged();
     leaderless?.cancel();
-    if (leaderId !== null) warden.led();
-    // Cut off from the others it would go on serving watches that see nothing: let their owners go elsewhere.
+    if (leaderId !== null) noSpaceMonitor.led();
+    // An isolated member's watches receive no events, so end them and let clients use another member.
     leaderless = leaderId !== null ? null : platform.timers.schedule(
       electionMs * storeLimits.leaderlessElections,
       () => front.closeWatches(`Member ${config.id} has lost the leader`),
@@ -163,8 +163,8 @@ export async function startMember(
   };
   const unsubscribe = replica.onLeaderChange(onLeader);
   const unsubscribeRest = replica.onRestChange(() => server.leaderChanged());
-  const unsubscribeFull = replica.onDiskFull(() => warden.full());
-  const unsubscribeTold = replica.onTold((from, note) => {
+  const unsubscribeFull = replica.onDiskFull(() => noSpaceMonitor.full());
+  const unsubscribeNotes = replica.onTold((from, note) => {
     try {
       const { kind, fields } = decodeNote(note);
       if (kind === noteKind.noSpace) front.raiseAlarm("NoSpace", from);
@@ -182,21 +182,21 @@ export async function startMember(
     unsubscribe();
     unsubscribeRest();
     unsubscribeFull();
-    unsubscribeTold();
+    unsubscribeNotes();
     hashCheck.close();
-    warden.close();
+    noSpaceMonitor.close();
     leaderless?.cancel();
     front.close();
     server.close();
     await listener.close();
-    clearOverflows(); // nobody is left to read what is old
+    clearOverflows(); // No reader of old values remains.
   };
   const failed = replica.failed.then(async (error) => {
     await (closing ??= close());
     return error;
   });
   const stop = async () => {
-    // Leadership first, with the clients still there: they hear of the new leader and lose nothing.
+    // Transfer leadership while clients are still connected, so that they learn the new leader and lose no request.
     await replica.stop();
     await (closing ??= close());
   };

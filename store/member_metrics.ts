@@ -1,13 +1,13 @@
 import type { Metrics } from "../platform/mod.ts";
 import type { StoreStatus } from "./types.ts";
 
-/** Registers a member's status metrics, under etcd's names. @param status of now, asked when somebody scrapes */
+/** Registers a member's status metrics under etcd's names. `status` is called on each scrape. */
 export function showStatus(metrics: Metrics, status: () => StoreStatus): void {
   const server = (name: string, help: string) => metrics.gauge(`etcd_server_${name}`, help);
   const hasLeader = server("has_leader", "1 while this member knows a leader.");
   const isLeader = server("is_leader", "1 while this member leads.");
   const isLearner = server("is_learner", "1 while this member has no vote.");
-  // etcd declares both to be gauges; they only ever grow.
+  // etcd declares these two as gauges, but they only increase.
   const committed = metrics.counterView("etcd_server_proposals_committed_total", "Index of the last entry committed.");
   const applied = metrics.counterView("etcd_server_proposals_applied_total", "Index of the last entry applied.");
   const total = metrics.gauge("etcd_mvcc_db_total_size_in_bytes", "What the data takes, with what is not given back.");

@@ -5,12 +5,12 @@ import { majority } from "./raft/quorum.ts";
 import type { Replica } from "./replica/mod.ts";
 import { type ClusterMember, type MemberAddRequest, type Membership, StoreError } from "./types.ts";
 
-/** etcd's default: one learner at a time, so that a leader feeds no more than one member from far behind. */
+/** As in etcd, one learner at a time, so that the leader never has to catch up several members at once. */
 const defaultMaxLearners = 1;
-/** A learner that has this share of the leader's log is ready to vote (etcd: readyPercent). */
-const readyShare = 0.9;
+/** A learner can be promoted once it has this fraction of the leader's log (etcd: readyPercent). */
+const readyFraction = 0.9;
 
-/** The membership of a store that is one member for ever. */
+/** Returns the membership API of a single-member store, which rejects all changes. */
 export function fixedMembership(memberId: () => string): Membership {
   const list = () => Promise.resolve([{ id: memberId(), peerAddress: "", clientAddress: "", isLearner: false }]);
   const refuse = () =>
@@ -23,7 +23,7 @@ type Members = Pick<
   "change" | "members" | "connected" | "matchOf" | "status" | "readIndex" | "transferLeadership"
 >;
 
-/** etcd's Cluster service over one member: all but `list` on the leader only, each change checked against who is up. */
+/** Implements etcd's Cluster service. Changes run only on the leader, which checks that they preserve a quorum. */
 export function createMembership(
   self: string,
   replica: Members,
@@ -41,7 +41,7 @@ export function createMembership(
       return replica.members();
     },
     add: async (request) => {
-      await leading(self, replica);
+      await requireLeader(self, replica);
       const member = newMember(request, replica.members(), random);
       if (member.isLearner && replica.members().filter((each) => each.isLearner).length >= maxLearners) {
         throw new StoreError("TooManyLearners", `Cannot add a learner: there are ${maxLearners} already`);
@@ -52,7 +52,7 @@ export function createMembership(
       return member;
     },
     remove: async (id) => {
-      await leading(self, replica);
+      await requireLeader(self, replica);
       const { isLearner } = known(id);
       const left = voters(replica).filter((voter) => voter !== id);
       if (!isLearner) checkStarted(replica, left, null);
@@ -64,23 +64,23 @@ export function createMembership(
       await replica.change([{ kind: "remove", id }], encodeChange(replica.members()));
     },
     promote: async (id) => {
-      await leading(self, replica);
+      await requireLeader(self, replica);
       if (!known(id).isLearner) throw new StoreError("NotLearner", `Cannot promote ${id}: it is not a learner`);
-      if (!replica.connected(id) || replica.matchOf(id) < replica.status().lastIndex * readyShare) {
+      if (!replica.connected(id) || replica.matchOf(id) < replica.status().lastIndex * readyFraction) {
         throw new StoreError("LearnerNotReady", `Cannot promote ${id}: it has not caught up with the leader`);
       }
       const change: ConfigurationChange = { kind: "addVoter", id };
       await replica.change([change], encodeChange(replica.members()));
     },
     update: async (id, { peerAddress, clientAddress }) => {
-      await leading(self, replica);
+      await requireLeader(self, replica);
       const before = known(id);
       checkAddress(peerAddress, replica.members().filter((other) => other.id !== id));
       const moved = { ...before, peerAddress, clientAddress: clientAddress ?? before.clientAddress };
       await replica.change([], encodeChange(replica.members().map((member) => member.id === id ? moved : member), id));
     },
     moveLeader: async (id) => {
-      await leading(self, replica);
+      await requireLeader(self, replica);
       if (id === self) return;
       if (!voters(replica).includes(id)) {
         throw new StoreError("BadTransferee", `Cannot move the lead to ${id}: no voter`);
@@ -93,8 +93,8 @@ export function createMembership(
   };
 }
 
-/** Leads, and has applied all that was committed: what it knows of the members is the truth. */
-async function leading(self: string, replica: Members): Promise<void> {
+/** Throws unless this member is the leader, then waits until its view of the membership is current. */
+async function requireLeader(self: string, replica: Members): Promise<void> {
   const { leaderId } = replica.status();
   if (leaderId === null) throw new StoreError("NoLeader", "Cannot change members: there is no leader");
   if (leaderId !== self) throw new StoreError("NotLeader", `Cannot change members: the leader is ${leaderId}`);
@@ -127,8 +127,8 @@ function checkAddress(peerAddress: string, others: readonly ClusterMember[]): vo
 }
 
 /**
- * The members that are up must be a majority of the voters to be (etcd's strict reconfiguration check): a change must
- * not be what takes the quorum away. One member may always get a second.
+ * Throws unless the connected members are a majority of the new voters (etcd's strict reconfiguration check), so that a
+ * change cannot lose the quorum. Growing from one member to two is always allowed.
  */
 function checkStarted(replica: Members, after: readonly string[], added: string | null): void {
   const started = after.filter((id) => id !== added && replica.connected(id)).length;

@@ -4,10 +4,12 @@ import { storeLimits } from "./limits.ts";
 import { StoreError, type StoreErrorCode, type WatchRequest } from "./types.ts";
 import { asBytes, asInteger, asText, WireError } from "./wire.ts";
 
-/** A client's messages about watches: `[code, id, ...]`. All others are in `protocol.ts`. An id names a call, or a watch, until it is answered or ended. */
+/**
+ * The codes of a client's watch messages, `[code, watchId, ...]`. The codes of its other requests are in `protocol.ts`.
+ */
 export const watchCode = { begin: 3, cancel: 4, progress: 5 } as const;
 
-/** `[code, 0]`, without a response: a call is overdue. Only for a member that has said that it rests. */
+/** The code of `[code, 0]`, which tells a quiescent member that a call is overdue. It has no response. */
 export const overdueCode = 17;
 
 /** The kinds of a server's messages, which have the form `[kind, id, ...]`. */
@@ -18,7 +20,7 @@ export const answer = {
   watchEvents: 3,
   watchProgress: 4,
   watchClosed: 5,
-  /** `[leader, 0, memberId, leaderId, term, clusterId?, isResting?]`: on connecting, on every change, and as a beat. */
+  /** `[leader, 0, memberId, leaderId, term, clusterId?, isResting?]`, sent on connect, on change and as a heartbeat. */
   leader: 6,
 } as const;
 
@@ -82,10 +84,10 @@ export function asWatch(fields: readonly unknown[]): WatchRequest {
   };
 }
 
-/** No msgpack value starts with it: the frame is a part of a message; the byte after it is 1 in the last part. */
+/** Marks a frame as a fragment; no msgpack value starts with this byte. The next byte is 1 in the last fragment. */
 const fragmentMark = 0xc1;
 
-/** Sends one message of any length as frames of a bounded one. */
+/** Sends a message, split into fragments if it exceeds the frame limit. */
 export function sendMessage(connection: Pick<FrameConnection, "send">, message: Uint8Array, mayWait = false): void {
   if (message.length <= storeLimits.fragmentBytesMax) return connection.send(message, mayWait);
   for (let at = 0; at < message.length; at += storeLimits.fragmentBytesMax) {
@@ -95,12 +97,12 @@ export function sendMessage(connection: Pick<FrameConnection, "send">, message: 
   }
 }
 
-/** Puts messages together again; the parts of one come without another between them. */
+/** Reassembles fragmented messages. The fragments of different messages are never interleaved. */
 export class MessageReader {
   #parts: Uint8Array[] = [];
   #length = 0;
 
-  /** The message that `frame` completes, or null. Throws WireError when it grows over the bound. */
+  /** Returns the message that `frame` completes, or null. Throws WireError if it exceeds the size limit. */
   push(frame: Uint8Array): Uint8Array | null {
     if (frame[0] !== fragmentMark) return frame;
     this.#parts.push(frame.subarray(2));

@@ -4,15 +4,15 @@ import { encodeNote, noteKind } from "./notes.ts";
 
 export interface NoSpaceMonitorDeps {
   readonly id: string;
-  /** Null while none is known. */
+  /** Returns the leader, or null if none is known. */
   readonly leaderId: () => string | null;
-  /** The NoSpace alarm of this member is on. */
+  /** Whether this member's NoSpace alarm is active. */
   readonly raised: () => boolean;
-  /** On the leader: lets everyone know. */
+  /** Raises a member's alarm. Leader only. */
   readonly raise: (member: string) => void;
-  /** On the leader: the member has space again. */
+  /** Clears a member's alarm. Leader only. */
   readonly end: (member: string) => void;
-  /** Whether this member could write on: its disk has space, and the store is not over its quota. */
+  /** Whether the disk has free space and the store is within its quota. */
   readonly hasSpace: () => Promise<boolean>;
   readonly hasMetQuota: () => boolean;
   readonly tell: (member: string, note: Uint8Array) => void;
@@ -40,11 +40,11 @@ export class NoSpaceMonitor {
   full(): void {
     this.#wasFull = true;
     this.#timer?.cancel();
-    this.#say(storeLimits.noSpaceTries);
+    this.#reportFull(storeLimits.noSpaceTries);
     this.#checkLater();
   }
 
-  /** A leader is known: what the log says of alarms will soon have been read. */
+  /** Called when a leader is known. The first call schedules a check for an alarm that predates this process. */
   led(): void {
     if (!this.#started) this.#checkLater();
     this.#started = true;
@@ -58,10 +58,12 @@ export class NoSpaceMonitor {
 
   #checkLater(): void {
     this.#check?.cancel();
-    if (!this.#closed) this.#check = this.#parts.timers.schedule(storeLimits.spaceCheckMs, () => void this.#look());
+    if (!this.#closed) {
+      this.#check = this.#parts.timers.schedule(storeLimits.spaceCheckMs, () => void this.#checkSpace());
+    }
   }
 
-  async #look(): Promise<void> {
+  async #checkSpace(): Promise<void> {
     const { id, leaderId, raised, end, hasSpace, hasMetQuota, tell } = this.#parts;
     this.#check = null;
     if (!raised() || (hasMetQuota() && !this.#wasFull)) return;
@@ -70,17 +72,17 @@ export class NoSpaceMonitor {
       if (leader === id) end(id);
       else if (leader !== null) tell(leader, encodeNote(noteKind.space));
     }
-    // Until it is seen to be off: a note may get lost.
+    // Repeat until the alarm is cleared, because the message may be lost.
     this.#checkLater();
   }
 
-  #say(tries: number): void {
+  #reportFull(tries: number): void {
     const { id, leaderId, raised, raise, tell, timers } = this.#parts;
     this.#timer = null;
     if (raised()) return;
     const leader = leaderId();
     if (leader === id) raise(id);
     else if (leader !== null) tell(leader, encodeNote(noteKind.noSpace));
-    if (tries > 1) this.#timer = timers.schedule(storeLimits.noSpaceRetryMs, () => this.#say(tries - 1));
+    if (tries > 1) this.#timer = timers.schedule(storeLimits.noSpaceRetryMs, () => this.#reportFull(tries - 1));
   }
 }

@@ -5,8 +5,8 @@ import { type KeyValue, type Store, StoreError } from "./types.ts";
 const everything = new Uint8Array([0]);
 
 /**
- * Every pair at `revision`, by key, page by page: a page holds about {@linkcode storeLimits.pageBytes}, more only when a
- * page of small pairs is followed by large ones. @throws StoreError Compacted when that overtakes it
+ * Yields all pairs at `revision` in key order, in pages of about {@linkcode storeLimits.pageBytes}. A page can be
+ * larger if big pairs follow small ones. @throws StoreError Compacted if `revision` is compacted meanwhile
  */
 export async function* pagesAt(store: Store, revision: number): AsyncGenerator<readonly KeyValue[]> {
   let key = everything;
@@ -23,12 +23,12 @@ export async function* pagesAt(store: Store, revision: number): AsyncGenerator<r
     yield page.kvs;
     const last = page.kvs.at(-1);
     if (!page.more || last === undefined) return;
-    key = concatBytes([last.key, everything]); // the first key behind it
+    key = concatBytes([last.key, everything]); // The smallest key after `last`.
     limit = nextLimit(page.kvs);
   }
 }
 
-/** As many as would have filled a page, by the pairs that were seen last. */
+/** Estimates from the previous page how many pairs fill the next one. */
 function nextLimit(kvs: readonly KeyValue[]): number {
   let bytes = 0;
   for (const { key, value } of kvs) bytes += key.length + value.length;
@@ -36,7 +36,7 @@ function nextLimit(kvs: readonly KeyValue[]): number {
   return Math.max(1, Math.min(storeLimits.pageKeysMax, wanted));
 }
 
-/** The store's revision now: what a reader of all pages begins with. */
+/** Returns the store's current revision. */
 export async function revisionOf(store: Store): Promise<number> {
   const { revision } = await store.range({ key: everything, rangeEnd: everything, countOnly: true });
   return revision;

@@ -39,11 +39,11 @@ import {
 } from "./wire.ts";
 
 /**
- * A method of a member, described once: `remote.ts` calls by it and `serve.ts` answers by it. A request is `[code, id,
- * ...]`, followed by the verb, where methods share a code, and the arguments. The response is one field.
+ * Describes one RPC method for both the client (`remote.ts`) and the server (`serve.ts`). A request is `[code, id,
+ * ...]`, followed by the verb, if methods share the code, and the arguments. The response is one field.
  *
- * Versions meet while a cluster is upgraded (`testdata/protocol_1.txt`): a code, a verb or a field keeps its meaning, and
- * what comes later is added at the end, where it may be missing.
+ * Different versions interoperate during an upgrade (`testdata/protocol_1.txt`), so codes, verbs and fields never
+ * change their meaning. New fields are appended and optional.
  */
 export interface Method<Args extends readonly unknown[], Result> {
   readonly code: number;
@@ -51,32 +51,29 @@ export interface Method<Args extends readonly unknown[], Result> {
   readonly takes: { readonly [Index in keyof Args]: Codec<Args[Index]> };
   readonly answers: Codec<Result>;
   readonly askedOf: Route | ((...args: Args) => Route);
-  /** Whether it may be asked again when the answer was lost: asked twice it does what it does once. */
+  /** Whether the method is idempotent, so that it can be retried after a lost response. */
   readonly repeatable: boolean | ((...args: Args) => boolean);
-  /** Where it is another than that of all calls. */
+  /** Overrides the default request timeout. */
   readonly timeoutMs?: number;
 }
 
-/**
- * The members that may answer: the leader; the leader or, while none is known, the last to know one; anyone; the leader
- * or anyone.
- */
+/** Selects the member that serves a call. Without a leader, `preferLeader` uses the last member that knew one. */
 export type Route = "leader" | "preferLeader" | "any" | "leaderOrAny";
 
-/** How a value becomes one field of a message, and is read again. */
+/** Encodes a value as one message field, and decodes it. */
 export interface Codec<T> {
   encode(value: T): unknown;
-  /** @param copy what is kept of the field must not keep the message alive */
+  /** @param copy whether to copy byte fields, so that the result does not keep the message alive */
   decode(field: unknown, copy: boolean): T;
 }
 
-/** A transaction as the command that the log will hold: the client's bytes go into it as they are. */
+/** A transaction and its encoded command. The client's bytes are appended to the log unchanged. */
 export interface TxnCommand {
   readonly request: TxnRequest;
   readonly encoded: Uint8Array;
 }
 
-/** The command's encoding may add this much to the keys and values, which have a limit of their own. */
+/** The encoding overhead that is allowed on top of the size limit for keys and values. */
 const envelopeBytes = 64 * 1024;
 
 const same = <T>(decode: (field: unknown) => T): Codec<T> => ({ encode: (value) => value, decode });
@@ -100,15 +97,15 @@ function list<T>(of: Codec<T>): Codec<readonly T[]> {
   };
 }
 
-/** An object as the list of its values, in the order in which `fields` names them. */
+/** Returns a codec that encodes an object as an array of its values, in the order of `fields`. */
 function record<T extends object>(fields: { readonly [Name in keyof T]: Codec<T[Name]> }): Codec<T> {
-  const names = Object.keys(fields) as (keyof T)[]; // its own
+  const names = Object.keys(fields) as (keyof T)[];
   return {
     encode: (value) => names.map((name) => fields[name].encode(value[name])),
     decode(field, copy) {
       const values = asArray(field);
       const entries = names.map((name, i) => [name, fields[name].decode(values[i], copy)]);
-      return Object.fromEntries(entries) as T; // each field was decoded as what it is
+      return Object.fromEntries(entries) as T; // Each field was decoded by its own codec.
     },
   };
 }
@@ -130,7 +127,7 @@ export function txnCommandOf(request: TxnRequest): TxnCommand {
   return { request, encoded: encodeCommand({ kind: "txn", request }) };
 }
 
-/** Absent when the caller writes no spans. */
+/** The field is absent if the caller is not tracing. */
 const traceContext: Codec<TraceContext | undefined> = {
   encode: (trace) => trace === undefined ? undefined : encodeTraceContext(trace),
   decode(field) {
@@ -158,7 +155,7 @@ const status: Codec<StoreStatus> = {
   encode: statusFields.encode,
   decode(field, copy) {
     const values = asArray(field);
-    // A member from before these two does not say them.
+    // Older members omit the last two fields.
     const databaseBytes = values[7];
     return statusFields.decode(values.length > 9 ? values : [...values.slice(0, 9), databaseBytes, null], copy);
   },
@@ -304,7 +301,7 @@ export const methods = {
     askedOf: "leader",
     repeatable: false,
   }),
-  /** @param clientAddress null: as it was */
+  /** A null `clientAddress` leaves that address unchanged. */
   memberUpdate: method<[id: string, peerAddress: string, clientAddress: string | null], void>({
     code: 15,
     verb: "update",
@@ -332,24 +329,27 @@ export function questionFields<Args extends readonly unknown[]>(of: Method<Args,
 
 type Methods = typeof methods;
 
-/** For each method what answers it. */
+/** The server's handler for each method. */
 export type Handlers = {
   readonly [Name in keyof Methods]: Methods[Name] extends Method<infer Args, infer Result>
     ? (...args: Args) => Promise<Result>
     : never;
 };
 
-/** Answers a question `[code, id, ...]` with the field of its answer. @throws WireError when there is no such method */
+/** Returns a function that handles a request `[code, id, ...]`. It throws WireError for an unknown method. */
 export function dispatcher(handlers: Handlers): (question: readonly unknown[]) => Promise<unknown> {
-  type Anyone = (...args: readonly unknown[]) => Promise<unknown>;
-  const byCode = new Map<string, { readonly method: Method<readonly unknown[], unknown>; readonly handle: Anyone }>();
+  type UntypedHandler = (...args: readonly unknown[]) => Promise<unknown>;
+  const byCode = new Map<
+    string,
+    { readonly method: Method<readonly unknown[], unknown>; readonly handle: UntypedHandler }
+  >();
   const nameOf = (code: unknown, verb: unknown) => `${String(code)} ${typeof verb === "string" ? verb : ""}`;
   const sharedCodes = new Set<unknown>();
   for (const name of Object.keys(methods) as (keyof Methods)[]) {
-    // A handler and the method of its name agree on types, which the compiler has seen in `Handlers`.
+    // The `Handlers` type guarantees that each handler matches its method.
     const each = { method: methods[name], handle: handlers[name] } as unknown as {
       readonly method: Method<readonly unknown[], unknown>;
-      readonly handle: Anyone;
+      readonly handle: UntypedHandler;
     };
     if (each.method.verb !== undefined) sharedCodes.add(each.method.code);
     byCode.set(nameOf(each.method.code, each.method.verb), each);

@@ -31,16 +31,15 @@ export interface RemoteStoreConfig extends RouteConfig {
   /** Client addresses of the members. The first that is up serves serializable reads. */
   readonly endpoints: readonly Address[];
   /**
-   * The member that serves watches. `leader` (default) is the one that leads when a watch begins: it sends a change in
-   * the turn that commits it, and followers without watches need no news of their own (docs/adr/0020). `first` is the
-   * first endpoint that is up.
+   * The member that serves watches. With `leader` (default), events are sent as soon as they commit and followers need
+   * no commit notifications (docs/adr/0020). `first` uses the first endpoint that is up.
    */
   readonly watchAt?: "leader" | "first";
-  /** These members alone answer, whoever leads: others that they know of are not looked for. */
+  /** Uses only `endpoints`, and does not discover other members. */
   readonly only?: boolean;
-  /** Asked while no leader can be reached: all of `endpoints` may have been replaced by now. */
+  /** Called while no leader is reachable, in case all of `endpoints` have been replaced. */
   readonly currentEndpoints?: () => readonly Address[];
-  /** Members of another store, such as the one before a recovery, are ignored. Absent: any store will do. */
+  /** If set, members of another store, such as the one before a recovery, are ignored. */
   readonly clusterId?: string | undefined;
   /** How long a call may take, waiting for a leader included. */
   readonly requestTimeoutMs?: number;
@@ -51,9 +50,9 @@ export interface RemoteStoreDeps extends Pick<Platform, "clock" | "timers" | "ra
 }
 
 /**
- * The store of a cluster of members. It keeps a connection to each of them, and each says at once when the leader changes,
- * so a failover costs a client no search. What was not sent, or was refused untried, is sent again until the deadline; so
- * is a read. A write whose answer was lost rejects with Unavailable and is never repeated here: it may have happened.
+ * Connects to a replicated store. The client keeps a connection to every member, and they push leader changes, so
+ * failover needs no search. Reads and unprocessed requests are retried until the deadline. A write whose response was
+ * lost is not retried and rejects with Unavailable, because it may have been applied.
  */
 export function connectStore(config: RemoteStoreConfig, deps: RemoteStoreDeps): Store {
   return new RemoteStore(config, deps);
@@ -69,10 +68,10 @@ class RemoteStore implements Store {
   readonly #watchRoute: Route;
   readonly #only: boolean;
   readonly #currentEndpoints: (() => readonly Address[]) | undefined;
-  /** Woken when a link or the leader changes. */
+  /** The calls that are waiting for a link or the leader to change. */
   readonly #waiting = new Set<() => void>();
   #leader: LeaderHint | null = null;
-  /** Runs while the leader is a member that no link leads to. */
+  /** The discovery timer, which runs while there is no link to the leader. */
   #searching: Timer | null = null;
   readonly #graces = new Set<Timer>();
   #closed = false;
@@ -223,7 +222,7 @@ class RemoteStore implements Store {
     return method.answers.decode(reply.fields, reply.copy);
   }
 
-  /** @param repeatable a lost answer may be asked for again */
+  /** @param repeatable whether the call may be retried after a lost response */
   async #call(
     route: Route,
     code: number,
@@ -243,9 +242,9 @@ class RemoteStore implements Store {
           if (repeatable && !late) continue;
           throw new StoreError("Unavailable", `The outcome is unknown: ${error.message}`, { cause: error });
         }
-        const refused = error instanceof StoreError && refusedUntried.has(error.code);
+        const refused = error instanceof StoreError && retryableCodes.has(error.code);
         if (!refused || late) throw error;
-        // The member knew better than this client, so the news of a new leader gets a moment to arrive.
+        // Our view of the leader is stale, so wait briefly for an update.
         if (attempt > 0 || this.#linkFor(route) === link) {
           await this.#changeWithin(Math.min(storeLimits.clientRetryMs, deadlineMs - this.#deps.clock.monotonic()));
         }
@@ -255,7 +254,9 @@ class RemoteStore implements Store {
     }
   }
 
-  /** Members rest only while calls are few, so this costs no timer under load. */
+  /**
+   * Starts a timer that reports an overdue call to quiescent members. Under load there are none, so no timer is needed.
+   */
   #reportIfOverdue(): Timer | null {
     if (!this.#links.some((link) => link.news?.isResting)) return null;
     return this.#deps.timers.schedule(storeLimits.clientOverdueMs, () => {
@@ -263,7 +264,7 @@ class RemoteStore implements Store {
     });
   }
 
-  /** The link to use, as soon as there is one below its in-flight limit; rejects with NoLeader (nothing was sent) at the deadline. */
+  /** Waits for a link that suits `route`. Rejects with NoLeader at the deadline, or with Overloaded at the limits. */
   async #pick(route: Route, deadlineMs: number): Promise<Link> {
     for (;;) {
       if (this.#closed) throw new StoreError("NoLeader", "Cannot use the store: it is closed");
@@ -322,11 +323,11 @@ class RemoteStore implements Store {
     if (this.#only || this.#closed || this.#searching !== null || this.#knowsLeader()) return;
     this.#searching = this.#deps.timers.schedule(storeLimits.clientMembersMs, () => {
       if (this.#knowsLeader()) this.#searching = null;
-      else void this.#meetMembers();
+      else void this.#discoverMembers();
     });
   }
 
-  async #meetMembers(): Promise<void> {
+  async #discoverMembers(): Promise<void> {
     try {
       if (!this.#closed) { for (const endpoint of this.#currentEndpoints?.() ?? []) this.#connect(endpoint); }
       for (const { clientAddress } of await this.#askOf("any", methods.memberList)) {
@@ -340,7 +341,7 @@ class RemoteStore implements Store {
     this.#searchLeader();
   }
 
-  /** A leader that was cut off or stopped may never answer: what it owes counts as lost after a grace. */
+  /** After a grace period, fails the calls pending on former leaders, which may be isolated and never respond. */
   #abandonOthers(leaderId: string): void {
     const timer = this.#deps.timers.schedule(storeLimits.clientLeaderGraceMs, () => {
       this.#graces.delete(timer);
@@ -374,5 +375,5 @@ class RemoteStore implements Store {
   }
 }
 
-/** The member did nothing: sending again, even a write, is safe. */
-const refusedUntried: ReadonlySet<string> = new Set(["NotLeader", "NoLeader", "Overloaded"]);
+/** Errors that mean the request was not processed, so that even a write can be retried. */
+const retryableCodes: ReadonlySet<string> = new Set(["NotLeader", "NoLeader", "Overloaded"]);

@@ -1,18 +1,17 @@
 import type { Address, FrameConnection, Frames, Listener, TlsIdentity } from "../platform/mod.ts";
 
 export interface RouteConfig {
-  /** Is used for `tcp:` addresses only. The mode of a unix socket protects it. */
+  /** Used only for `tcp:` addresses. Unix sockets are protected by their file mode. */
   readonly tls?: TlsIdentity | undefined;
   /**
-   * The unix sockets of this machine's members, by their published addresses. A member listens on both, and whoever
-   * dials such an address uses the socket.
+   * Maps the published addresses of local members to Unix sockets. They listen on both, and local dials use the socket.
    */
   readonly localAddresses?: ReadonlyMap<Address, Address> | undefined;
-  /** For the simulator, in which a unix socket leads to another host too. */
+  /** Treats every address as remote. In the simulator, even Unix sockets connect different hosts. */
   readonly isAllRemote?: boolean;
 }
 
-/** How members and their clients reach a published address: by a unix socket on this machine, otherwise by TCP. */
+/** Connects to published addresses: through a Unix socket for local members, and otherwise through TCP. */
 export class Routes {
   readonly #frames: Frames;
   readonly #config: RouteConfig;
@@ -32,7 +31,7 @@ export class Routes {
     return this.#frames.dial(target, { signal, ...this.#tlsFor(target) });
   }
 
-  /** With TLS, an accepted connection has no `peer` only if it came through the unix socket. */
+  /** Listens on `address` and its Unix socket. With TLS, only connections through the socket have no `peer`. */
   async listen(address: Address, accept: (connection: FrameConnection) => void): Promise<Pick<Listener, "close">> {
     const listeners: Listener[] = [];
     const close = async () => void await Promise.all(listeners.map((listener) => listener.close()));

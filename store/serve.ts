@@ -7,13 +7,13 @@ import { dispatcher, type Handlers } from "./protocol.ts";
 import { type RangeResponse, StoreError, type StoreEvent, type Watch, type WatchSink } from "./types.ts";
 import { asInteger, encodeEvents, pack, unpack, WireError } from "./wire.ts";
 
-/** A member's slow heartbeats, as far as clients take part in them. */
+/** The client server's view of a member's quiescence (slow heartbeats). */
 export interface Rest {
   isResting(): boolean;
   overdue(): void;
 }
 
-/** Serves one member's store to clients over frames: pipelined calls, watches, and who leads. */
+/** Serves one member's store to clients over frames: pipelined calls, watches and leader updates. */
 export class ClientServer {
   readonly #front: StoreFront;
   readonly #clock: Clock;
@@ -23,7 +23,7 @@ export class ClientServer {
   readonly #rest: Rest | undefined;
   readonly #answer: (question: readonly unknown[]) => Promise<unknown>;
   readonly #sessions = new Set<Session>();
-  /** Events as bytes, made once for all watches that were handed the same list. */
+  /** Caches encoded events, so that watches that receive the same list share one encoding. */
   readonly #encoded = new WeakMap<readonly StoreEvent[], Uint8Array>();
   #beat: Timer | null = null;
   #closed = false;
@@ -57,7 +57,7 @@ export class ClientServer {
     session.send(this.#leaderMessage());
   }
 
-  /** Tells every client who leads now, and whether this member rests. */
+  /** Sends every client the current leader, and whether this member is quiescent. */
   leaderChanged(): void {
     const message = this.#leaderMessage();
     for (const session of this.#sessions) session.send(message);
@@ -184,7 +184,7 @@ class Session {
     }
     const sink: WatchSink = {
       onCreated: (revision) => this.send(pack([answer.watchCreated, id, revision])),
-      // The response to the write follows a few microtasks later: it leaves first, and with the event in one write.
+      // Delay the event by a few microtasks, so that it shares a write with the response to the put that caused it.
       onEvents: (events, revision) =>
         this.send(pack([answer.watchEvents, id, revision, this.#deps.encode(events)]), true),
       onProgress: (revision) => this.send(pack([answer.watchProgress, id, revision])),

@@ -3,7 +3,7 @@ import type { TraceContext } from "../base/trace_context.ts";
 
 /** A revision of the whole key space; starts at 1 in an empty store, each transaction that writes adds one. */
 export type Revision = Brand<number, "Revision">;
-/** 0n means: no lease. A full 64-bit id, hence bigint. */
+/** A 64-bit lease ID. 0n means no lease. */
 export type LeaseId = bigint;
 
 export interface KeyValue {
@@ -29,7 +29,7 @@ export interface RangeRequest {
   readonly limit?: number;
   /** Absent: the current revision. */
   readonly revision?: number;
-  /** Answer from this member's applied state, perhaps stale. Default: linearizable (ReadIndex). */
+  /** Reads this member's applied state, which may be stale. The default is a linearizable read (ReadIndex). */
   readonly serializable?: boolean;
   readonly keysOnly?: boolean;
   readonly countOnly?: boolean;
@@ -45,9 +45,9 @@ export interface RangeResponse {
   /** The store's revision when the range was read. */
   readonly revision: Revision;
   readonly kvs: readonly KeyValue[];
-  /** More keys in the range than `limit` let through. */
+  /** Whether the range has more keys than `limit`. */
   readonly more: boolean;
-  /** Keys in the range, whatever the limit. */
+  /** The number of keys in the range, regardless of `limit`. */
   readonly count: number;
 }
 
@@ -79,7 +79,7 @@ export type OperationResponse =
   | { readonly kind: "delete"; readonly deleted: number; readonly prevKvs: readonly KeyValue[] }
   | { readonly kind: "txn"; readonly response: TxnResponse };
 
-/** All comparisons hold: `success` runs, else `failure`; in order, as one revision. */
+/** Runs `success` if all comparisons hold, and otherwise `failure`. The operations run in order, as one revision. */
 export interface TxnRequest {
   readonly compare: readonly Compare[];
   readonly success: readonly Operation[];
@@ -108,22 +108,24 @@ export interface WatchRequest {
   readonly prevKv?: boolean;
   /** Also call `onProgress` about every `progressIntervalMs` when idle and synced. */
   readonly progressNotify?: boolean;
-  /** Leave out puts, or deletes (etcd: filters). */
+  /** Omit put or delete events (etcd: filters). */
   readonly noPut?: boolean;
   readonly noDelete?: boolean;
 }
 
 /** Callbacks run synchronously, in order; all events of one revision arrive in one call. */
 export interface WatchSink {
-  /** The watch exists; `revision` is the store's at that moment. First call. */
+  /** The first callback. `revision` is the store's revision when the watch was created. */
   onCreated?(revision: Revision): void;
-  /** One or more whole revisions. `revision`: every event up to and including it was delivered. */
+  /** Delivers one or more whole revisions. All events up to and including `revision` have now been delivered. */
   onEvents(events: readonly StoreEvent[], revision: Revision): void;
   /** Every event of this watch up to `revision` was delivered. Never sent early. */
   onProgress?(revision: Revision): void;
-  /** The last call. `Compacted` carries `compactRevision`; a lost connection is `Unavailable`: watch again from the last revision + 1. */
+  /**
+   * The last callback. `Compacted` carries `compactRevision`. After `Unavailable`, resume from the last revision + 1.
+   */
   onClose(error: StoreError | null): void;
-  /** True while whatever takes the events is full: the watch then waits and catches up from history, delaying nobody. */
+  /** Returns true while the consumer is backed up. The watch then pauses, and later catches up from history. */
   congested?(): boolean;
 }
 
@@ -148,7 +150,7 @@ export interface LeaseTimeToLive {
   readonly keys: readonly Uint8Array[];
 }
 
-/** `NoSpace`: nothing more may be put. `Corrupt`: members' data differ, nothing is served. */
+/** `NoSpace` rejects puts. `Corrupt` means that members' data differs, and rejects all requests. */
 export type AlarmKind = "NoSpace" | "Corrupt";
 
 export interface Alarm {
@@ -168,25 +170,25 @@ export interface HashKvResponse {
   readonly revision: Revision;
 }
 
-/** A member of the cluster. It is known by its id; where it listens may change at every start. */
+/** A cluster member. Its ID is permanent, but its addresses may change at every start. */
 export interface ClusterMember {
   readonly id: string;
   readonly peerAddress: string;
-  /** "" until the member has said so. */
+  /** "" until the member has announced it. */
   readonly clientAddress: string;
   /** Receives the log, does not vote. */
   readonly isLearner: boolean;
 }
 
 export interface MemberAddRequest {
-  /** "" or absent: the cluster chooses one. The new process is started with it. */
+  /** The ID with which the new member will be started. If "" or absent, the cluster chooses one. */
   readonly id?: string;
   readonly peerAddress: string;
   readonly clientAddress?: string;
   readonly isLearner?: boolean;
 }
 
-/** Changes of who belongs to the cluster, one at a time, each committed by the log (etcd's Cluster service). */
+/** Membership changes, made one at a time through the log (etcd's Cluster service). */
 export interface Membership {
   list(): Promise<readonly ClusterMember[]>;
   /** @throws StoreError MemberExists, PeerAddressExists, TooManyLearners, NotEnoughStarted */
@@ -203,56 +205,59 @@ export interface Membership {
 
 export interface StoreStatus {
   readonly memberId: string;
-  /** "" while there is none. */
+  /** "" while there is no leader. */
   readonly leaderId: string;
   readonly term: number;
   readonly revision: Revision;
   readonly compactRevision: number;
   readonly appliedIndex: number;
   readonly commitIndex: number;
-  /** Keys, values and bookkeeping of every kept version: what the quota bounds. */
+  /** The size of all retained versions (keys, values and overhead), to which the quota applies. */
   readonly databaseBytes: number;
   /** The bytes in use, plus those that files hold for compacted versions until the files are released. */
   readonly allocatedBytes: number;
-  /** Null: none. */
+  /** Null if there is no quota. */
   readonly quotaBytes: number | null;
   readonly isLearner: boolean;
 }
 
 /**
- * The one door to the replicated store. Three implementations: local (in memory, one process), remote (our frames), etcd.
- * Every call may reject with {@linkcode StoreError}.
+ * The interface to the store. It has three implementations: in-memory, remote (our frame protocol) and etcd. Every call
+ * may reject with {@linkcode StoreError}.
  */
 export interface Store {
   range(request: RangeRequest): Promise<RangeResponse>;
-  /** @param trace the caller's span: whoever proposes the transaction writes one that is a child of it */
+  /** @param trace the caller's span, which becomes the parent of the proposal's span */
   txn(request: TxnRequest, trace?: TraceContext): Promise<TxnResponse>;
   watch(request: WatchRequest, sink: WatchSink): Watch;
-  /** @param id 0n: the store chooses */
+  /** Grants a lease. If `id` is 0n or omitted, the store chooses one. */
   leaseGrant(ttlSeconds: number, id?: LeaseId): Promise<LeaseGrantResponse>;
   leaseRevoke(id: LeaseId): Promise<void>;
-  /** Answers the TTL it was renewed to. */
+  /** Renews a lease and returns its new TTL in seconds. */
   leaseKeepAlive(id: LeaseId): Promise<number>;
   leaseTimeToLive(id: LeaseId, options?: { readonly keys?: boolean }): Promise<LeaseTimeToLive>;
-  /** Ids in ascending order. */
+  /** Returns all lease IDs in ascending order. */
   leases(): Promise<readonly LeaseId[]>;
-  /** Forgets revisions < `revision` that no key's current value needs. */
+  /** Discards the history before `revision`. Current values are kept. */
   compact(revision: number): Promise<void>;
   status(): Promise<StoreStatus>;
-  /** The member that answers gives back what compaction has freed and it still holds, beside its other work. */
+  /** Makes the serving member reclaim the space that compaction freed, without blocking requests. */
   defragment(): Promise<void>;
   /**
-   * Returns the hash of the member that answers.
-   * @param revision 0 or absent: the current one @throws StoreError Compacted, FutureRevision
+   * Returns the serving member's data hash at `revision`, by default the current one.
+   * @throws StoreError Compacted, FutureRevision
    */
   hashKv(revision?: number): Promise<HashKvResponse>;
-  /** Answers the alarms: all of them for `list`, those that changed otherwise. */
+  /** Returns all alarms for `list`, and otherwise the ones that changed. */
   alarm(request: AlarmRequest): Promise<readonly Alarm[]>;
   readonly membership: Membership;
   close(): void;
 }
 
-/** The closed set. `Overloaded` means refused untried, too much is in flight; `Unavailable` means the outcome of a write is unknown (sent, not answered); `NoLeader` that it was not sent. */
+/**
+ * All store error codes. `Overloaded` and `NoLeader` mean that the request was not processed. `Unavailable` means that
+ * a write was sent but its outcome is unknown.
+ */
 export type StoreErrorCode =
   | "Compacted"
   | "FutureRevision"

@@ -19,9 +19,9 @@ import type {
 } from "./types.ts";
 
 /**
- * The store's values as msgpack: positional arrays around opaque bytes, for the log and for clients. Absent is null (or 0
- * for a lease); a lease id is a decimal text, since it needs 64 bits. Decoding checks every field, and hands out views
- * into the bytes it was given.
+ * Thrown for an invalid message. Log commands and client messages are positional msgpack arrays. An absent value is
+ * null (0 for a lease), and a 64-bit lease ID is a decimal string. Decoding validates every field and returns views
+ * into its input.
  */
 export class WireError extends Error {
   override readonly name = "WireError";
@@ -109,7 +109,7 @@ export function rangeFields(request: RangeRequest): unknown[] {
 export function asRange(value: unknown): RangeRequest {
   const [key, end, limit, revision, flagBits, sort, bounds] = asArray(value);
   const flags = asInteger(flagBits);
-  // Field by field: every conditional write brings ranges, and spreading made them a tenth of a member's garbage.
+  // Assign field by field: object spreading here caused a tenth of a member's garbage.
   const request: { -readonly [Field in keyof RangeRequest]: RangeRequest[Field] } = { key: asBytes(key) };
   if (end !== null) request.rangeEnd = asBytes(end);
   if (limit !== 0) request.limit = asInteger(limit);
@@ -231,7 +231,7 @@ export function pairFields(kv: KeyValue): unknown[] {
   return [kv.key, kv.value, kv.createRevision, kv.modRevision, kv.version, leaseField(kv.lease)];
 }
 
-/** @param copy the pair must not keep the message alive */
+/** @param copy copies the key and value, so that the pair does not retain the whole message */
 export function asPair(value: unknown, copy: boolean): KeyValue {
   const [key, data, create, mod, version, lease] = asArray(value);
   return {

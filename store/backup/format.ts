@@ -19,7 +19,7 @@ import {
 /**
  * The backup file format, which holds the live key-value pairs and the leases at one revision.
  *
- * "sauropod-backup\n", then blocks: length u32 | checksum u32 | payload (msgpack array)
+ *     "sauropod-backup\n", then blocks: length u32 | checksum u32 | payload (msgpack array)
  *
  * Each CRC-32C continues from the previous block's, which detects missing, reordered or foreign blocks. The final end
  * block detects truncation. Block kinds: 0 header, 1 pairs, 2 leases, 3 end.

@@ -1,8 +1,8 @@
 import { type InputOf, type MessageOf, protobufCodec } from "../../base/protobuf.ts";
 
 /**
- * The messages of etcd's gRPC API (etcdserverpb, mvccpb, v3lockpb, v3electionpb) with their fields' numbers; enums are
- * numbers, named below. Left out: Auth, downgrades, lease checkpoints, RangeStream. Members and leases are 64-bit ids.
+ * The protobuf schema of etcd's gRPC API (etcdserverpb, mvccpb, v3lockpb, v3electionpb). Enum values are named below.
+ * Auth, downgrades, lease checkpoints and RangeStream are omitted.
  */
 const schema = {
   // mvccpb
@@ -217,7 +217,7 @@ export const watchFilter = { noPut: 0, noDelete: 1 } as const;
 export const alarmAction = { get: 0, activate: 1, deactivate: 2 } as const;
 export const alarmType = { none: 0, noSpace: 1, corrupt: 2 } as const;
 
-/** One call of etcd's API. */
+/** Makes a unary call to etcd. `repeatable` marks a request that is safe to retry. */
 export type EtcdCall = <Q extends MessageName, A extends MessageName>(
   method: string,
   types: readonly [Q, A],

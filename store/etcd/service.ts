@@ -8,19 +8,19 @@ import { etcdCodec, type Input, type Message, type MessageName } from "./message
 
 /** The dependencies that all services of the facade share. */
 export interface Facade extends Pick<Platform, "clock" | "timers" | "log"> {
-  /** The cluster, through whichever member serves. */
+  /** A client of the whole cluster, which uses any available member. */
   readonly store: Store;
-  /** This gateway's own member: what is asked of "this endpoint". */
+  /** A client of this gateway's own member, for per-endpoint calls such as Status. */
   readonly own: Store;
   readonly headers: Headers;
   readonly sha256: Sha256;
   readonly openScratch: () => Scratch;
 }
 
-/** Begins a SHA-256 over bytes that come in pieces. */
+/** Creates an incremental SHA-256 hash. */
 export type Sha256 = () => Promise<{ update(bytes: Uint8Array): void; digest(): Uint8Array }>;
 
-/** A method that takes one message and answers with one. */
+/** Defines a unary method that decodes its request, encodes its response and converts errors. */
 export function unary<Q extends MessageName, A extends MessageName>(
   request: Q,
   answer: A,
@@ -38,7 +38,7 @@ export function unary<Q extends MessageName, A extends MessageName>(
   };
 }
 
-/** As {@linkcode toEtcd}, for a stream's end, logging what is a bug. */
+/** Like {@linkcode toEtcd}, for ending a stream. An unknown error is logged and reported as Internal. */
 export function streamError(error: unknown, log: Log): GrpcError {
   const mapped = toEtcd(error);
   if (mapped instanceof GrpcError) return mapped;

@@ -11,16 +11,16 @@ import { type Facade, streamError } from "./service.ts";
 import { revisionKey, SnapshotSpool, uint64 } from "./snapshot_spool.ts";
 
 /**
- * Maintenance.Snapshot: the current pairs at one revision and the leases, as the database file that etcd itself would send:
- * `etcdctl snapshot restore` makes a real etcd of it. The history before that revision is marked as compacted. However
- * large the store, this process holds a few numbers for each pair, and what the client has yet to read of some pages.
+ * Implements Maintenance.Snapshot. It streams the current pairs and leases as a bbolt file that `etcdctl snapshot
+ * restore` accepts, with earlier history marked as compacted. Memory use is a few numbers per pair plus the unsent
+ * pages.
  */
 export function snapshotService(facade: Facade): [path: string, method: GrpcMethod][] {
-  let underWay = 0;
+  let activeSnapshots = 0;
   const answer = async (call: GrpcStream) => {
-    // Each takes as much of the disk as the store is large.
-    if (underWay >= etcdLimits.snapshotsMax) throw etcdError("tooManyRequests");
-    underWay++;
+    // Each snapshot needs as much disk space as the store's data.
+    if (activeSnapshots >= etcdLimits.snapshotsMax) throw etcdError("tooManyRequests");
+    activeSnapshots++;
     try {
       const spool = await SnapshotSpool.fill(facade.store, facade.openScratch);
       try {
@@ -32,7 +32,7 @@ export function snapshotService(facade: Facade): [path: string, method: GrpcMeth
       if (!(error instanceof DiskError)) throw error;
       throw new GrpcError(grpcCode.resourceExhausted, error.message);
     } finally {
-      underWay--;
+      activeSnapshots--;
     }
   };
   return [["/etcdserverpb.Maintenance/Snapshot", {
@@ -76,7 +76,7 @@ async function send(call: GrpcStream, spool: SnapshotSpool, { store, headers, sh
     }
     sentAtOnce += page.length;
     if (call.bufferedBytes > etcdLimits.streamCongestedBytes) await drained(call);
-    else if (sentAtOnce >= etcdLimits.snapshotTurnBytes) await timers.sleep(0); // others have their turn
+    else if (sentAtOnce >= etcdLimits.snapshotTurnBytes) await timers.sleep(0); // Yield to the event loop.
     else continue;
     sentAtOnce = 0;
   }
@@ -84,7 +84,7 @@ async function send(call: GrpcStream, spool: SnapshotSpool, { store, headers, sh
   call.end();
 }
 
-/** Resolves when the client has read; rejects when it has gone. */
+/** Resolves when the send queue drains, and rejects if the client disconnects. */
 function drained(call: GrpcStream): Promise<void> {
   return new Promise((resolve, reject) => {
     if (call.signal.aborted) reject(call.signal.reason);

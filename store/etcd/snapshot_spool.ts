@@ -8,14 +8,14 @@ import { etcdLimits } from "./limits.ts";
 import { etcdCodec } from "./messages.ts";
 
 /**
- * Every pair of a store at one revision, keyed and ordered as etcd keeps its history: by revision, and place among those
- * of the same revision. The store hands them out by key, so they wait in a scratch file; in memory are four numbers each.
+ * All pairs at one revision, sorted by (revision, sub-revision) as in etcd's key bucket. The store returns them in key
+ * order, so they are spooled to a scratch file, with four numbers per pair in memory.
  */
 export class SnapshotSpool implements BoltPairs {
   readonly revision: number;
   readonly #scratch: Scratch;
   readonly #modRevisions: number[] = [];
-  readonly #places: number[] = [];
+  readonly #subRevisions: number[] = [];
   readonly #offsets: number[] = [];
   readonly #lengths: number[] = [];
   #order = new Uint32Array(0);
@@ -25,7 +25,7 @@ export class SnapshotSpool implements BoltPairs {
     this.revision = revision;
   }
 
-  /** Reads the store at its revision of now. Close it. @throws StoreError, DiskError */
+  /** Spools the store at its current revision. The caller must close the result. @throws StoreError, DiskError */
   static async fill(store: Store, openScratch: () => Scratch): Promise<SnapshotSpool> {
     for (let attempt = 1;; attempt++) {
       const spool = new SnapshotSpool(openScratch(), await revisionOf(store));
@@ -49,7 +49,7 @@ export class SnapshotSpool implements BoltPairs {
   }
 
   key(index: number): Uint8Array {
-    return revisionKey(this.#of(this.#modRevisions, index), this.#of(this.#places, index));
+    return revisionKey(this.#of(this.#modRevisions, index), this.#of(this.#subRevisions, index));
   }
 
   value(index: number): Uint8Array {
@@ -84,7 +84,7 @@ export class SnapshotSpool implements BoltPairs {
       const revision = this.#modRevisions[i] ?? 0;
       place = revision === before ? place + 1 : 0;
       before = revision;
-      this.#places[i] = place;
+      this.#subRevisions[i] = place;
     }
   }
 }

@@ -1,14 +1,14 @@
-/** For tests, experiments and benchmarks: a real etcd cluster on loopback, Debian's etcd-server, where the machine has one. */
+/** A real etcd cluster on loopback, for tests, experiments and benchmarks. It needs `etcd` on the PATH. */
 import { findTool } from "../../platform/deno/test_tools.ts";
 
 export interface RealEtcd {
-  /** `tcp:127.0.0.1:port`, one a member. */
+  /** Each member's client address, as `tcp:127.0.0.1:port`. */
   readonly endpoints: readonly string[];
   readonly pids: readonly number[];
   stop(): Promise<void>;
 }
 
-/** The version of the etcd on this machine, or null: none. */
+/** Returns the version of the installed etcd, or null if there is none. */
 export async function etcdVersion(): Promise<string | null> {
   if (findTool("etcd") === null) return null;
   const { stdout } = await new Deno.Command("etcd", { args: ["--version"], stderr: "null" }).output();
@@ -19,11 +19,11 @@ export interface EtcdMember {
   readonly name: string;
   /** The member's client URL, `http://127.0.0.1:port`. */
   readonly url: string;
-  /** Starts its process; again, when the one before has ended, on what is on its disk. */
+  /** Starts the member's process. After it exits, calling this again restarts it with the same data. */
   spawn(): Deno.ChildProcess;
 }
 
-/** The members of a cluster on loopback that is about to be, with their data under `directory`. */
+/** Configures a loopback cluster with its data under `directory`, and returns the members without starting them. */
 export function etcdMembers(count: number, directory: string, flags: readonly string[] = []): readonly EtcdMember[] {
   const urls = freePorts(count * 2).map((port) => `http://127.0.0.1:${port}`);
   const peers = urls.slice(count);
@@ -73,7 +73,7 @@ export function freePorts(count: number): number[] {
   return ports;
 }
 
-/** One member on a data directory that is there already (restored): its peer URL is that of the restoration, never dialled. */
+/** Starts a single member on a restored data directory. The peer URL stored by the restore is never dialed. */
 export function serveEtcd(dataDirectory: string): { readonly endpoint: string; stop(): Promise<void> } {
   const [client, peer] = freePorts(2).map((port) => `http://127.0.0.1:${port}`);
   const process = spawnEtcd([
@@ -95,7 +95,7 @@ export interface Ran {
   readonly stderr: string;
 }
 
-/** @param endpoints `tcp:host:port`; none for what needs no server @throws when it fails, unless `mayFail` */
+/** Runs etcdctl against `tcp:host:port` endpoints, which may be empty. Throws on failure unless `mayFail` is set. */
 export async function etcdctl(
   endpoints: readonly string[],
   args: readonly string[],
@@ -120,11 +120,11 @@ export async function etcdctl(
   return ran;
 }
 
-/** A command of etcdctl that goes on until it is interrupted. */
+/** Starts an etcdctl command that runs until it is interrupted. */
 export function spawnEtcdctl(endpoints: readonly string[], args: readonly string[]): {
   /** Resolves with the first `count` lines that it prints. */
   lines(count: number): Promise<string[]>;
-  /** SIGINT, and what it does then. */
+  /** Sends SIGINT and waits for the process to exit. */
   interrupt(): Promise<void>;
 } {
   const child = new Deno.Command("etcdctl", {

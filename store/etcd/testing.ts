@@ -7,7 +7,7 @@ import type { Store } from "../types.ts";
 import { createGateway } from "./gateway.ts";
 import { etcdCodec, type Input, type Message, type MessageName } from "./messages.ts";
 
-/** For tests: a gateway over a store, and a client of it, in one process and on virtual time. */
+/** A test fixture with a store, a gateway and a gRPC client, all in one process on virtual time. */
 export interface Bench {
   readonly world: World;
   readonly store: LocalStore;
@@ -89,7 +89,7 @@ export async function withGateway(
   store.close();
 }
 
-/** `11 etcdserver: ...` of a call that must fail. */
+/** Awaits a call that should fail, and returns its status code and message, such as `11 etcdserver: ...`. */
 export async function refusal(call: Promise<unknown>): Promise<string> {
   const error = await call.then(() => null, (reason) => reason);
   return error instanceof GrpcError ? `${error.code} ${error.message}` : `no refusal: ${String(error)}`;

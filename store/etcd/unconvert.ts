@@ -12,9 +12,9 @@ import type {
 import { StoreError } from "../types.ts";
 import { compareResults, compareTargets, type Input, type Message, sortOrder, sortTargets } from "./messages.ts";
 
-/** The other way round than convert.ts: the store's requests as etcd's messages, and etcd's answers as the store's. */
+/** The inverse of convert.ts: converts store requests to etcd messages, and etcd responses to store responses. */
 
-/** @param copy the pair must not keep the message it came in alive */
+/** @param copy copies the key and value, so that the pair does not retain the whole message */
 export function pairOf(message: Message<"KeyValue">, copy: boolean): KeyValue {
   return {
     key: copy ? message.key.slice() : message.key,

@@ -7,12 +7,12 @@ import { etcdLimits } from "./limits.ts";
 import { etcdCodec, eventType, type Input, type Message, watchFilter } from "./messages.ts";
 import type { Facade } from "./service.ts";
 
-/** etcdserverpb.Watch: one call carries any number of watches. */
+/** Implements etcdserverpb.Watch. One stream multiplexes any number of watches. */
 export function watchService(facade: Facade): [path: string, method: GrpcMethod][] {
   return [["/etcdserverpb.Watch/Watch", { kind: "stream", open: (call) => void new WatchStream(call, facade) }]];
 }
 
-/** Names no watch: an answer to all of them, or to one that could not be made. */
+/** The watch ID of a response that is for all watches, or for one that could not be created. */
 const noWatch = -1;
 
 class WatchStream {
@@ -20,11 +20,11 @@ class WatchStream {
   readonly #facade: Facade;
   readonly #watches = new Map<number, StreamWatch>();
   readonly #requireLeader: boolean;
-  /** Watches that no member serves now, and when that ends the stream. */
+  /** The watches that currently have no member. `#leaderless` ends the stream if that lasts. */
   readonly #lost = new Set<StreamWatch>();
   #leaderless: Timer | null = null;
   #nextId = 0;
-  /** Watches that a manual progress request still waits for; null: none is under way. */
+  /** The watches that the pending progress request is waiting for, or null if there is no request. */
   #awaited: Set<StreamWatch> | null = null;
   #progressAgain = false;
   #progressRevision = Infinity;
@@ -62,14 +62,17 @@ class WatchStream {
       congested: () => this.#call.bufferedBytes > etcdLimits.streamCongestedBytes,
       progressed: (revision) => this.#progressed(watch, revision),
       ended: () => this.#forget(watch),
-      served: (isServed) => this.#served(watch, isServed),
+      served: (isServed) => this.#setServed(watch, isServed),
     });
     this.#watches.set(id, watch);
     watch.start();
   }
 
-  /** A change of leaders is no loss of one: the stream ends only for who asks, and when nobody is back in time. */
-  #served(watch: StreamWatch, isServed: boolean): void {
+  /**
+   * Tracks whether a watch has a member. A stream that requires a leader ends only after `leaderlessMs`, so that it
+   * survives a leader change.
+   */
+  #setServed(watch: StreamWatch, isServed: boolean): void {
     if (!this.#requireLeader) return;
     if (isServed) this.#lost.delete(watch);
     else this.#lost.add(watch);
@@ -97,7 +100,7 @@ class WatchStream {
     this.#send({ watch_id: id, canceled: true });
   }
 
-  /** One answer for the whole stream, once every watch of it has everything: then nothing below its revision is to come. */
+  /** Sends one progress notification for the whole stream, once every watch has caught up to its revision. */
   #requestProgress(): void {
     if (this.#awaited !== null) {
       this.#progressAgain = true;
@@ -117,7 +120,7 @@ class WatchStream {
 
   #forget(watch: StreamWatch): void {
     this.#watches.delete(watch.id);
-    this.#served(watch, true);
+    this.#setServed(watch, true);
     if (this.#awaited?.delete(watch) === true) this.#settleProgress();
   }
 
@@ -132,7 +135,7 @@ class WatchStream {
 
   #sendEvents(id: number, fragment: boolean, events: readonly Input<"Event">[], revision: number): void {
     if (!fragment) return this.#send({ watch_id: id, events }, revision);
-    const parts = cut(events);
+    const parts = splitIntoFragments(events);
     parts.forEach((part, i) => this.#send({ watch_id: id, events: part, fragment: i < parts.length - 1 }, revision));
   }
 
@@ -154,8 +157,8 @@ class WatchStream {
   }
 }
 
-/** Runs of events whose bytes stay within a fragment; at least one event each. */
-function cut(events: readonly Input<"Event">[]): Input<"Event">[][] {
+/** Splits events into fragments of at most `fragmentBytes`, each with at least one event. */
+function splitIntoFragments(events: readonly Input<"Event">[]): Input<"Event">[][] {
   const parts: Input<"Event">[][] = [];
   let bytes = Infinity;
   for (const event of events) {
@@ -175,15 +178,15 @@ interface StreamPort {
   sendEvents(events: readonly Input<"Event">[], revision: number): void;
   congested(): boolean;
   progressed(revision: number): void;
-  /** The watch is over, and has said so. */
+  /** Called after the watch has ended and notified the client. */
   ended(): void;
-  /** Whether a member serves the watch: false when the one that did is gone, until another does. */
+  /** Called with false when the watch loses its member, and with true when it has one again. */
   served(isServed: boolean): void;
 }
 
 /**
- * One watch of a stream, over the store's watches: when its member goes, or the client reads too slowly, it stops and goes on
- * from the revision after the last that it delivered.
+ * One etcd watch, backed by a store watch. If its member is lost or the client is too slow, it stops and later resumes
+ * after the last delivered revision.
  */
 class StreamWatch implements WatchSink {
   readonly id: number;
@@ -210,7 +213,7 @@ class StreamWatch implements WatchSink {
     const { key, range_end, prev_kv, progress_notify, filters } = this.#request;
     this.#paused = false;
     this.#watch = this.#facade.store.watch({
-      // An empty key is the smallest.
+      // An empty key means the smallest possible key.
       key: key.length === 0 ? new Uint8Array([0]) : key,
       ...endOf(range_end),
       startRevision: this.#next,
@@ -222,7 +225,7 @@ class StreamWatch implements WatchSink {
     if (this.#wantsProgress) this.#watch.requestProgress();
   }
 
-  /** The client has read: a watch that was stopped for its sake goes on. */
+  /** Restarts a watch that was paused for a slow client. */
   resume(): void {
     if (this.#paused && !this.#closed) this.start();
   }
@@ -272,7 +275,7 @@ class StreamWatch implements WatchSink {
       this.#retry = this.#facade.timers.schedule(etcdLimits.watchRetryMs, () => this.start());
       return;
     }
-    // A watch that never was is told of first, so that the client knows its id.
+    // Send `created` before `canceled`, so that the client learns the watch ID.
     if (!this.#created) this.#port.send({ created: true });
     this.#closed = true;
     const compacted = error.code === "Compacted";

@@ -18,12 +18,12 @@ type OpenCall = (
 ) => Promise<GrpcClientCall>;
 
 /**
- * Every watch of an etcd store on one Watch call. When the call ends all of them end with Unavailable, and their owners watch
- * again: the next one opens a new call.
+ * Multiplexes all watches of an etcd-backed store on one Watch stream. If the stream ends, every watch fails with
+ * Unavailable, and the next watch opens a new stream.
  */
 export class EtcdWatches {
   readonly #open: OpenCall;
-  /** Whether a progress answer of this etcd may be believed (etcd issue 15220). */
+  /** Whether this etcd's progress notifications can be trusted (etcd issue 15220). */
   readonly #progressIsSound: () => boolean;
   readonly #entries = new Map<number, Entry>();
   #call: Promise<GrpcClientCall> | null = null;
@@ -109,7 +109,7 @@ export class EtcdWatches {
       return;
     }
     const entry = this.#entries.get(answer.watch_id);
-    if (entry === undefined) return; // cancelled meanwhile
+    if (entry === undefined) return; // The watch was cancelled in the meantime.
     if (answer.created && !answer.canceled) {
       entry.created = true;
       entry.sink.onCreated?.(revision);
@@ -122,7 +122,7 @@ export class EtcdWatches {
     }
     if (answer.events.length === 0) return this.#progress(entry, revision);
     const events = answer.events.map(eventOf);
-    // Not the header's revision: that is the store's at the moment, and a watch that catches up has not had all of it.
+    // Use the last event's revision. The header has the store's current one, which a lagging watch has not reached.
     const last = events.at(-1)?.kv.modRevision ?? revision;
     entry.sink.onEvents(events, last);
   }

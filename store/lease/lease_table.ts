@@ -8,23 +8,23 @@ interface Lease {
   readonly keys: Set<string>;
   /** The remaining TTL according to the last checkpoint; 0 means all of it. It is the same on every member. */
   checkpointSeconds: number;
-  /** Monotonic milliseconds on the leader; Infinity on the others, which never expire anything. */
+  /** The expiry in monotonic milliseconds on the leader. It is Infinity on followers, which never expire leases. */
   deadlineMs: number;
-  /** Monotonic milliseconds at which the clock was last set or its state checkpointed, on the leader. */
+  /** The monotonic time at which the leader last started, renewed or checkpointed the lease. */
   notedMs: number;
   /** Whether the lease's revocation was proposed, so that it can no longer be renewed. */
   expiring: boolean;
 }
 
-/** A lease's remaining TTL, replicated to every member; 0 means that it has all of it again. */
+/** A lease's remaining TTL, replicated to every member. 0 resets it to the full TTL. */
 export interface LeaseCheckpoint {
   readonly id: LeaseId;
   readonly remainingSeconds: number;
 }
 
 /**
- * The leases and the keys attached to them. Which leases exist is replicated; *when* they end only the leader tracks, by
- * its monotonic clock, and it ends them by a proposed command. Time is always an argument.
+ * The leases and their attached keys. The set of leases is replicated, but only the leader tracks their deadlines, and
+ * it revokes expired ones by proposing a command. Callers always pass in the time.
  */
 export class LeaseTable {
   readonly #leases = new Map<LeaseId, Lease>();
@@ -42,7 +42,7 @@ export class LeaseTable {
     return this.#leases.get(id)?.ttlSeconds;
   }
 
-  /** Leader: milliseconds left, not below 0; Infinity where nobody counts. Undefined: no such lease. */
+  /** Returns the time left (at least 0), Infinity on a follower, or undefined if the lease does not exist. */
   remainingMs(id: LeaseId, nowMs: number): number | undefined {
     const lease = this.#leases.get(id);
     return lease === undefined ? undefined : Math.max(0, lease.deadlineMs - nowMs);
@@ -71,7 +71,7 @@ export class LeaseTable {
     });
   }
 
-  /** Forgets the lease; its keys are the caller's to delete. */
+  /** Removes the lease. The caller must delete its keys. */
   revoke(id: LeaseId): void {
     const lease = this.#leases.get(id);
     if (lease === undefined) return;
@@ -79,7 +79,7 @@ export class LeaseTable {
     this.#leases.delete(id);
   }
 
-  /** `key` now belongs to `id` (0n: to none) and to no other. */
+  /** Moves `key` to lease `id`, or detaches it if `id` is 0n. */
   attach(key: string, id: LeaseId): void {
     const before = this.#byKey.get(key);
     if (before === id) return;
@@ -92,13 +92,13 @@ export class LeaseTable {
     this.#byKey.set(key, id);
   }
 
-  /** A checkpoint was applied. Without such a lease (any more) it says nothing. */
+  /** Applies a checkpoint. It is ignored if the lease no longer exists. */
   checkpoint({ id, remainingSeconds }: LeaseCheckpoint): void {
     const lease = this.#leases.get(id);
     if (lease !== undefined) lease.checkpointSeconds = Math.min(remainingSeconds, lease.ttlSeconds);
   }
 
-  /** 0: no checkpoint, or no such lease. */
+  /** Returns the checkpointed TTL, or 0 if there is no checkpoint or no such lease. */
   checkpointSeconds(id: LeaseId): number {
     return this.#leases.get(id)?.checkpointSeconds ?? 0;
   }
@@ -108,7 +108,7 @@ export class LeaseTable {
     this.#byKey.clear();
   }
 
-  /** Leader: starts the clock of a lease that was just granted. */
+  /** Starts the countdown of a newly granted lease. Leader only. */
   start(id: LeaseId, nowMs: number): void {
     const lease = this.#leases.get(id);
     if (lease === undefined || lease.deadlineMs !== Infinity) return;
@@ -117,8 +117,8 @@ export class LeaseTable {
   }
 
   /**
-   * This member now leads: every lease gets its whole TTL again, or what a checkpoint said is left of it, and `extendMs` (an election timeout) on top, since the
-   * leader before may have renewed it until it noticed that it was none.
+   * Called when this member becomes leader. Each lease gets its checkpointed or full TTL plus `extendMs` (an election
+   * timeout), because the old leader may have renewed it before noticing that it was deposed.
    */
   promote(nowMs: number, extendMs: number): void {
     for (const lease of this.#leases.values()) {
@@ -128,7 +128,7 @@ export class LeaseTable {
     }
   }
 
-  /** This member no longer leads. */
+  /** Called when this member loses leadership. It stops all countdowns. */
   demote(): void {
     for (const lease of this.#leases.values()) {
       lease.deadlineMs = Infinity;
@@ -136,7 +136,7 @@ export class LeaseTable {
     }
   }
 
-  /** Leader: the TTL it was renewed to; undefined when there is no such lease, or its end was already proposed. */
+  /** Renews a lease and returns its TTL, or undefined if it does not exist or is being revoked. Leader only. */
   renew(id: LeaseId, nowMs: number): number | undefined {
     const lease = this.#leases.get(id);
     if (lease === undefined || lease.expiring) return undefined;
@@ -146,8 +146,8 @@ export class LeaseTable {
   }
 
   /**
-   * Leader: up to `limit` leases that had more than `intervalMs` left an interval ago and were not renewed since, with what
-   * is left of each now, in seconds, rounded up (etcd's lessor: a new leader must not end them early).
+   * Returns checkpoints for up to `limit` long leases that were not renewed or checkpointed within `intervalMs`. As in
+   * etcd, the remaining seconds are rounded up so that a new leader cannot expire them early. Leader only.
    */
   dueCheckpoints(nowMs: number, intervalMs: number, limit: number): LeaseCheckpoint[] {
     const due: LeaseCheckpoint[] = [];
@@ -164,7 +164,7 @@ export class LeaseTable {
     return due;
   }
 
-  /** Leader: up to `limit` leases whose time is over, earliest first; they can no longer be renewed. Call again to retry. */
+  /** Returns up to `limit` expired leases, earliest first, and blocks their renewal. Call it again to retry. */
   expire(nowMs: number, limit: number): LeaseId[] {
     const over = [...this.#leases.values()].filter((lease) => lease.deadlineMs <= nowMs);
     over.sort((a, b) => a.deadlineMs - b.deadlineMs || (a.id < b.id ? -1 : 1));

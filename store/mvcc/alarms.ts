@@ -1,6 +1,6 @@
 import type { Alarm, AlarmKind } from "../types.ts";
 
-/** The alarms that are on, by member and kind. Replicated: every member refuses the same commands. */
+/** The active alarms, by member and kind. They are replicated, so every member rejects the same commands. */
 export class Alarms {
   readonly #active = new Map<string, Alarm>();
 
@@ -14,7 +14,7 @@ export class Alarms {
     return [...this.#active.keys()].sort().flatMap((name) => this.#active.get(name) ?? []);
   }
 
-  /** @return what changed: the alarm, or nothing when it was on or off already */
+  /** Raises or clears an alarm. Returns it if that changed anything, and otherwise an empty list. */
   set(alarm: Alarm, on: boolean): Alarm[] {
     const name = `${alarm.memberId}\0${alarm.kind}`;
     if (this.#active.has(name) === on) return [];

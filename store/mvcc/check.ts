@@ -3,7 +3,7 @@ import type { Operation, RangeRequest, TxnRequest } from "../types.ts";
 import { type Refusal, refuse } from "./command.ts";
 import { contains, type Interval, intervalOf, keyText } from "./interval.ts";
 
-/** Refuses what can be refused without looking at the data: sizes, empty keys, a key put twice. Null: fine. */
+/** Validates a transaction's sizes, empty keys and duplicate keys without reading data. Returns null if it is valid. */
 export function checkTxn(request: TxnRequest): Refusal | null {
   const bytes = txnBytes(request);
   if (bytes > storeLimits.requestBytesMax) {
@@ -25,21 +25,21 @@ export function checkRange(request: RangeRequest): Refusal | null {
   return null;
 }
 
-/** No operation of either branch, at any depth, writes: it may be answered as a read. */
+/** Whether neither branch writes at any depth, so that the transaction can be served as a read. */
 export function isReadOnly(request: TxnRequest): boolean {
   const reads = (operation: Operation): boolean =>
     operation.kind === "range" || (operation.kind === "txn" && isReadOnly(operation.request));
   return request.success.every(reads) && request.failure.every(reads);
 }
 
-/** Some operation of either branch, at any depth, adds data. */
+/** Whether either branch contains a put at any depth. */
 export function hasPut(request: TxnRequest): boolean {
   const puts = (operation: Operation): boolean =>
     operation.kind === "put" || (operation.kind === "txn" && hasPut(operation.request));
   return request.success.some(puts) || request.failure.some(puts);
 }
 
-/** Keys and values, without the envelope. */
+/** Returns the total size of the keys and values, excluding encoding overhead. */
 function txnBytes(request: TxnRequest): number {
   let bytes = 0;
   for (const compare of request.compare) {
@@ -91,7 +91,7 @@ function checkOperation(operation: Operation, budget: number): Refusal | null {
   }
 }
 
-/** Most transactions have one operation a branch, which cannot clash with another. */
+/** Checks a branch for duplicate keys, with a fast path for the common case of a single operation. */
 function checkKeys(operations: readonly Operation[]): Refusal | null {
   if (operations.length === 0 || (operations.length === 1 && operations[0]?.kind !== "txn")) return null;
   const touched = touchedKeys(operations);
@@ -104,8 +104,8 @@ interface Touched {
 }
 
 /**
- * The keys a branch puts and deletes. A key may be written once in a transaction, since all its writes share one revision;
- * the two branches of a nested transaction exclude each other, so they may name the same key.
+ * Collects the keys that a branch puts and deletes. A transaction may write a key only once, since all its writes share
+ * a revision. The two branches of a nested transaction are exclusive, so both may write the same key.
  */
 function touchedKeys(operations: readonly Operation[]): Touched | Refusal {
   const deletes: Interval[] = [];
@@ -129,7 +129,7 @@ function touchedKeys(operations: readonly Operation[]): Touched | Refusal {
       }
       nestedDeletes.push(...touched.deletes);
     }
-    // Only once both branches are read: a delete in one does not clash with a put in the other.
+    // Checked after both branches, because a delete in one does not conflict with a put in the other.
     for (const interval of nestedDeletes) {
       for (const [key, owner] of puts) if (owner !== group && contains(interval, key)) return duplicateKey();
     }

@@ -15,7 +15,7 @@ export type Command =
     readonly alarm: AlarmKind;
   };
 
-/** An expected refusal; the shell turns it into a StoreError. */
+/** An expected rejection, which the caller converts to a StoreError. */
 export interface Refusal {
   readonly ok: false;
   readonly code: StoreErrorCode;

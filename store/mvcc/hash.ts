@@ -1,4 +1,4 @@
-/** FNV-1a over `bytes`, twice with different offsets, as 16 hex digits. For comparing replicas, not against adversaries. */
+/** Returns a non-cryptographic hash for comparing replicas: two FNV-1a variants, as 16 hex digits. */
 export function fingerprint(bytes: Uint8Array): string {
   let a = 0x811c9dc5;
   let b = 0x01000193 ^ bytes.length;

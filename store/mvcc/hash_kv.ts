@@ -2,23 +2,23 @@ import { crc32c } from "../../base/crc32c.ts";
 import { keptVersions } from "./key_index.ts";
 import type { Mvcc } from "./mvcc.ts";
 
-/** Keys as the index orders them; `to` null: to the end. */
+/** The key range [from, to) in index order. A null `to` means no upper bound. */
 export interface Section {
   readonly from: string;
   readonly to: string | null;
 }
 
 /**
- * CRC-32C over every kept version with modRevision <= `revision`, key by key. A function of the history and the compact
- * revision alone: members that freed memory at different times answer alike (etcd's HashKV).
+ * Returns the CRC-32C of all retained versions up to `revision`, in key order (etcd's HashKV). It depends only on the
+ * history and the compact revision, not on how much a member has freed so far.
  */
 export function hashKv(mvcc: Mvcc, revision: number): number {
   return hashSection(mvcc, revision, { from: "", to: null }, Infinity).hash;
 }
 
 /**
- * As {@linkcode hashKv}, over the keys of one section, cut short at the first key after `bytesMax` bytes.
- * @return `next`: the first key that was left out; null when the section is done
+ * Like {@linkcode hashKv}, for one key range. It stops at the first key after `bytesMax` bytes.
+ * @return the hash and `next`, the first key not hashed, or null if the range is complete
  */
 export function hashSection(
   mvcc: Mvcc,
@@ -38,7 +38,7 @@ export function hashSection(
     }
     for (const kv of keptVersions(record, mvcc.compactRevision)) {
       if (kv.modRevision > revision) break;
-      const { value } = kv; // it may have to be read back
+      const { value } = kv; // The getter may read from disk.
       header.setUint32(0, kv.key.length);
       header.setUint32(4, value.length);
       header.setFloat64(8, kv.createRevision);

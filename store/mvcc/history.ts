@@ -3,13 +3,13 @@ import type { KeyValue, StoreEvent } from "../types.ts";
 import { type KeyRecord, versionAt } from "./key_index.ts";
 import { resident } from "./overflow.ts";
 
-/** One write, in the order of the log: by revision, then by its place in the transaction. */
+/** One write. Entries are ordered by revision, then by position in the transaction. */
 export interface HistoryEntry {
   readonly kv: KeyValue;
   readonly record: KeyRecord;
 }
 
-/** Every kept write in revision order: what a watch that starts in the past reads. */
+/** All retained writes in revision order, for watches that start in the past. */
 export class History {
   readonly #entries = new Deque<HistoryEntry>();
 
@@ -38,7 +38,7 @@ export class History {
     return low;
   }
 
-  /** Removes and returns the oldest entry when it is from before `revision`. */
+  /** Removes and returns the oldest entry if it is older than `revision`. */
   shiftBefore(revision: number): HistoryEntry | undefined {
     const first = this.#entries.at(0);
     return first !== undefined && first.kv.modRevision < revision ? this.#entries.shift() : undefined;
@@ -49,9 +49,9 @@ export class History {
   }
 }
 
-/** The pair that `entry` replaced, when a store compacted at `compactRevision` still knows it. */
+/** Returns the pair that `entry` replaced, unless there was none or it has been compacted. */
 export function previousOf(entry: HistoryEntry, compactRevision: number): KeyValue | undefined {
-  // At the boundary itself the older version may or may not have been freed: never answer by luck.
+  // At the compact revision the older version may already be freed, so omit it to stay deterministic.
   if (entry.kv.modRevision <= compactRevision) return undefined;
   const before = versionAt(entry.record, entry.kv.modRevision - 1);
   return before === undefined || before.version === 0 ? undefined : resident(before);

@@ -1,14 +1,14 @@
 import { toLatin1 } from "../../base/bytes.ts";
 
-/** Longer keys take the general way, which bounds what goes on the stack. */
+/** Longer keys use `toLatin1`, which limits the number of arguments on the stack. */
 const directKeyBytes = 256;
 
 /**
- * A key's latin1 text, as {@linkcode toLatin1}: every operation needs it two or three times, and for keys of usual length
- * `apply` takes 0.35 us where spreading takes 2 us.
+ * Like {@linkcode toLatin1}, optimized for keys, which every operation converts two or three times. For a typical key
+ * `apply` takes 0.35 us, whereas spreading takes 2 us.
  */
 export function keyText(key: Uint8Array): string {
-  // A Uint8Array is array-like, which is all that `apply` asks for.
+  // `apply` accepts any array-like, including a Uint8Array.
   return key.length > directKeyBytes ? toLatin1(key) : Reflect.apply(String.fromCharCode, null, key) as string;
 }
 
@@ -20,7 +20,7 @@ export interface Interval {
   readonly single: boolean;
 }
 
-/** etcd's reading of (key, rangeEnd): absent or empty: one key; `[0]`: everything from `key` on. */
+/** Interprets (key, rangeEnd) as etcd does: no `rangeEnd` means one key, and `[0]` means all keys from `key` on. */
 export function intervalOf(key: Uint8Array, rangeEnd: Uint8Array | undefined): Interval {
   const from = keyText(key);
   if (rangeEnd === undefined || rangeEnd.length === 0) return { from, to: from + "\0", single: true };

@@ -37,7 +37,7 @@ export function versionAt(record: KeyRecord, revision: number): KeyValue | undef
   return record.older?.[olderAfter(record.older, revision) - 1];
 }
 
-/** The place of the first of `older` with modRevision > `revision`. */
+/** Returns the index of the first version in `older` with modRevision > `revision`. */
 function olderAfter(older: readonly KeyValue[], revision: number): number {
   let low = 0;
   let high = older.length;
@@ -64,7 +64,7 @@ export class KeyIndex {
     return this.#tree.size;
   }
 
-  /** Keys, values and bookkeeping of all kept versions. */
+  /** The size of all retained versions: keys, values and overhead. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -102,9 +102,11 @@ export class KeyIndex {
     this.#bytes = 0;
   }
 
-  /** Drops what no read at >= `compactRevision` can see; a tombstone exactly there stays, a watch may still start there. */
+  /**
+   * Drops versions that no read at or after `compactRevision` can see. A tombstone at that revision stays for watches.
+   */
   prune(record: KeyRecord, compactRevision: number): void {
-    // Dropped whole by an earlier entry of the history; the key may live again, in a record of its own.
+    // Skip a record that was already removed. Its key may have been recreated with a new record.
     if (this.#tree.get(record.text) !== record) return;
     const kept = keptVersions(record, compactRevision);
     const total = 1 + (record.older?.length ?? 0);
@@ -126,9 +128,9 @@ export class KeyIndex {
 }
 
 /**
- * The versions of `record`, oldest first, that a store compacted at `compactRevision` holds: the newest one <= it (unless
- * that is a tombstone from before it) and all after it. A function of the history alone, so that replicas which have
- * freed memory at different times still write equal snapshots. The kept ones are always a suffix.
+ * Returns the versions that survive compaction, oldest first: the newest at or before `compactRevision` (unless it is
+ * an earlier tombstone) and all later ones. The result does not depend on what has been freed so far, so all replicas
+ * write identical snapshots.
  */
 export function keptVersions(record: KeyRecord, compactRevision: number): KeyValue[] {
   const all = record.older === null ? [record.latest] : [...record.older, record.latest];

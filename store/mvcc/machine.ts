@@ -4,12 +4,12 @@ import { fingerprint } from "./hash.ts";
 import { Mvcc } from "./mvcc.ts";
 import { encodeSnapshot, restoreSnapshot, SnapshotOfMvcc } from "./snapshot.ts";
 
-/** Told of every applied command before watches hear of it; with null after a snapshot replaced the state. */
+/** Called after each command is applied, before watches are notified. It gets null after a snapshot restore. */
 export type AppliedHook = (command: Command | null) => void;
 
 /**
- * The state machine that the replicas run: log entries in, answers and watch events out. Fits `Machine<CommandResult>` of
- * the replica. The codec is passed in, since this folder imports none.
+ * The replicated state machine, which turns log entries into results and watch events. It implements the replica's
+ * `Machine<CommandResult>`. The decoder is injected, because this folder must not import the codec.
  */
 export class StoreMachine {
   readonly mvcc: Mvcc;
@@ -32,22 +32,22 @@ export class StoreMachine {
     return this.#appliedIndex;
   }
 
-  /** Someone waits for what is applied. */
+  /** Whether any watch is open. */
   get watched(): boolean {
     return this.#hub.size > 0;
   }
 
-  /** `command` is what `encoded` says; both are about to be proposed here. */
+  /** Remembers the decoded form of a command that is about to be proposed, so that `apply` need not decode it. */
   expect(encoded: Uint8Array, command: Command): void {
     this.#decoded.set(encoded, command);
   }
 
-  /** Throws when the bytes are no command: the log is corrupt, and going on would let the replicas drift apart. */
+  /** Applies a log entry. Throws if it cannot be decoded, since skipping it would make the replicas diverge. */
   apply(index: number, command: Uint8Array): CommandResult {
     this.#appliedIndex = index;
     const decoded = this.#decoded.get(command);
     if (decoded === undefined) return this.run(this.#decode(command));
-    // The log keeps the bytes for thousands of entries more; what they were decoded to must not stay with them.
+    // The log retains the bytes for a long time, which would keep the decoded command alive too.
     this.#decoded.delete(command);
     return this.run(decoded);
   }
@@ -60,12 +60,12 @@ export class StoreMachine {
     return result;
   }
 
-  /** As of now, whatever is applied before it is read. */
+  /** Returns a point-in-time snapshot, which is unaffected by commands applied while it is read. */
   snapshot(): SnapshotOfMvcc {
     return new SnapshotOfMvcc(this.mvcc);
   }
 
-  /** The same at once, in one piece. */
+  /** Returns a snapshot as a single buffer. */
   snapshotBytes(): Uint8Array {
     return encodeSnapshot(this.mvcc);
   }
@@ -76,7 +76,7 @@ export class StoreMachine {
     this.#applied(null);
   }
 
-  /** Equal on replicas that applied the same entries. Costs a snapshot: for checkers. */
+  /** Returns a hash that is equal on replicas that applied the same entries. It costs a full snapshot. */
   stateHash(): string {
     return fingerprint(encodeSnapshot(this.mvcc));
   }

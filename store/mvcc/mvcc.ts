@@ -30,7 +30,7 @@ export interface Applied {
 
 export type RangeResult = { readonly ok: true; readonly response: RangeResponse } | Refusal;
 
-/** A branch chosen by its comparisons, with the choices inside it; made before anything is written. */
+/** The branches that a transaction's comparisons select, at every depth. They are chosen before any write. */
 interface Path {
   readonly succeeded: boolean;
   readonly operations: readonly Operation[];
@@ -38,34 +38,35 @@ interface Path {
   readonly nested: readonly Path[];
 }
 
-/** Keys looked at in one step of {@linkcode Mvcc.closeGaps}. */
+/** The keys scanned per step of {@linkcode Mvcc.closeGaps}. */
 const gapBatchKeys = 256;
 
 const noChanges: readonly HistoryEntry[] = [];
 
 /**
- * The multi-version key space: etcd's semantics over bytes. Deterministic: the same commands in the same order give the
- * same answers, history and {@linkcode keptVersions} on every replica.
+ * The multi-version key space, with etcd's semantics. It is deterministic: the same commands give the same results,
+ * history and {@linkcode keptVersions} on every replica.
  *
- * The main/sub revision of etcd is (modRevision, place in `history`): all writes of a transaction share the first.
+ * etcd's main and sub revision correspond to modRevision, which a transaction's writes share, and the position in
+ * `history`.
  */
 export class Mvcc {
   readonly index = new KeyIndex();
   readonly history = new History();
   readonly leases = new LeaseTable();
   readonly alarms = new Alarms();
-  /** Snapshots under way: nothing is freed meanwhile. */
+  /** The number of snapshots being read. Nothing is freed while it is above 0. */
   pins = 0;
   readonly #keepEventsAtCompaction: boolean;
   readonly #memory: MemoryOptions | null;
-  /** So many entries at the front of the history are older than what stays in memory: superseded ones overflow. */
-  #settled = 0;
-  /** Values of the entries behind those. */
+  /** The number of history entries outside the in-memory window. Their superseded values are spilled to disk. */
+  #coldEntries = 0;
+  /** The total value size of the history entries inside the in-memory window. */
   #recentBytes = 0;
   #revision = 1 as Revision;
   #compactRevision = 0;
 
-  /** @param rules only tests break them @param memory absent: all values stay in it */
+  /** @param rules overridden only by tests @param memory lets old values spill to disk */
   constructor(
     rules: { readonly keepEventsAtCompaction: boolean } = { keepEventsAtCompaction: true },
     memory?: MemoryOptions,
@@ -83,19 +84,19 @@ export class Mvcc {
     return this.#compactRevision;
   }
 
-  /** Keys, values and bookkeeping of every kept version. */
+  /** The size of all retained versions: keys, values and overhead. */
   get bytes(): number {
     return this.index.bytes;
   }
 
-  /** Beside {@linkcode bytes}: held in files for values that were compacted away. */
+  /** The overflow file space that compacted values still occupy, in addition to {@linkcode bytes}. */
   get gapBytes(): number {
     return this.#memory?.overflow.gapBytes ?? 0;
   }
 
   apply(command: Command): Applied {
     this.compactStep(storeLimits.compactionStepEntries);
-    const refusal = this.#alarmed(command);
+    const refusal = this.#checkAlarms(command);
     if (refusal !== null) return this.#unchanged(refusal);
     switch (command.kind) {
       case "txn":
@@ -117,8 +118,8 @@ export class Mvcc {
     }
   }
 
-  /** As etcd: with Corrupt nothing is served, with NoSpace nothing that adds data; deletes and compaction free space. */
-  #alarmed(command: Command): Refusal | null {
+  /** Rejects a command as etcd does: all of them under a Corrupt alarm, and those that add data under NoSpace. */
+  #checkAlarms(command: Command): Refusal | null {
     if (command.kind === "alarm") return null;
     if (this.alarms.has("Corrupt")) return corrupt();
     if (!this.alarms.has("NoSpace")) return null;
@@ -132,7 +133,7 @@ export class Mvcc {
     return refusal ?? { ok: true, response: this.#read(request, this.#revision) };
   }
 
-  /** A transaction without writes, on the state as it is. */
+  /** Runs a read-only transaction on the current state. */
   readTxn(request: TxnRequest): CommandResult {
     if (this.alarms.has("Corrupt")) return corrupt();
     const refusal = checkTxn(request);
@@ -150,7 +151,7 @@ export class Mvcc {
     for (let i = 0; i < limit; i++) {
       const entry = this.history.shiftBefore(before);
       if (entry === undefined) return false;
-      if (this.#settled > 0) this.#settled--;
+      if (this.#coldEntries > 0) this.#coldEntries--;
       else this.#recentBytes -= valueLength(entry.kv);
       this.index.prune(entry.record, this.#compactRevision);
     }
@@ -158,8 +159,8 @@ export class Mvcc {
   }
 
   /**
-   * Moves the old values out of files with gaps, so that those can be given back. Commands may be applied between two
-   * steps, which each yield the bytes that were moved: none for most.
+   * Moves old values out of sparse overflow files, so that those can be deleted. Each step yields the bytes that it
+   * moved, usually 0. Commands may be applied between steps.
    */
   *closeGaps(): Generator<number> {
     this.#memory?.overflow.leave();
@@ -179,13 +180,13 @@ export class Mvcc {
     }
   }
 
-  /** Empties the store and takes over the counters of a snapshot; {@linkcode load} then brings its pairs. */
+  /** Empties the store and sets a snapshot's revisions. {@linkcode load} then adds the snapshot's pairs. */
   reset(revision: Revision, compactRevision: number): void {
     this.index.clear();
     this.history.clear();
     this.#memory?.overflow.clear();
     this.#memory?.slabs.clear();
-    this.#settled = 0;
+    this.#coldEntries = 0;
     this.#recentBytes = 0;
     this.leases.clear();
     this.alarms.clear();
@@ -193,15 +194,15 @@ export class Mvcc {
     this.#compactRevision = compactRevision;
   }
 
-  /** Adds one version from a snapshot. Versions come in history order, those of no history entry first. */
+  /** Adds one version from a snapshot. Versions older than the history must come first, then the history in order. */
   load(kv: KeyValue): void {
     const text = keyText(kv.key);
     const known = this.index.get(text);
-    // One key object for all versions of a key.
-    const shared = this.#placed(known === undefined ? kv : { ...kv, key: known.latest.key });
+    // All versions of a key share one key buffer.
+    const shared = this.#moveToSlab(known === undefined ? kv : { ...kv, key: known.latest.key });
     const record = this.index.append(known, text, shared);
-    if (kv.modRevision >= this.#compactRevision) this.#remember({ kv: shared, record }, known);
-    // An old version may name a lease that is gone; the tombstone that the revocation wrote comes later.
+    if (kv.modRevision >= this.#compactRevision) this.#appendHistory({ kv: shared, record }, known);
+    // An old version may reference a revoked lease. Its tombstone follows later in the snapshot.
     this.leases.attach(text, this.leases.has(kv.lease) ? kv.lease : 0n);
   }
 
@@ -280,7 +281,7 @@ export class Mvcc {
     return { succeeded, operations, nested };
   }
 
-  /** All that can fail, fails here, before any side effect. */
+  /** Finds every possible failure of the chosen branches before anything is written. */
   #checkPath(path: Path): Refusal | null {
     for (const operation of path.operations) {
       if (operation.kind === "range") {
@@ -313,7 +314,7 @@ export class Mvcc {
       return all;
     });
     if (any) return all;
-    // A missing value cannot be told from an empty one, so a comparison of values fails; the counters read as 0.
+    // As a missing value looks like an empty one, value comparisons fail. Other targets compare as 0.
     return compare.target === "value" ? false : compareHolds(compare, null);
   }
 
@@ -339,7 +340,7 @@ export class Mvcc {
     return { revision: this.#current(changes), succeeded: path.succeeded, responses };
   }
 
-  /** The revision that a read inside a transaction sees: with the transaction's own writes so far. */
+  /** Returns the revision that a read in a transaction sees, which includes the transaction's earlier writes. */
   #current(changes: readonly HistoryEntry[]): Revision {
     return (this.#revision + (changes.length > 0 ? 1 : 0)) as Revision;
   }
@@ -351,27 +352,27 @@ export class Mvcc {
     const revision = (this.#revision + 1) as Revision;
     const lease = operation.ignoreLease === true ? (before?.lease ?? 0n) : (operation.lease ?? 0n);
     const kv: KeyValue = {
-      // Copies: the operation's bytes are views into a frame that must not stay alive as long as the pair.
+      // Copy the bytes, which are views that would keep the whole request frame alive.
       key: record?.latest.key ?? operation.key.slice(),
-      value: operation.ignoreValue === true ? (before?.value ?? emptyBytes) : this.#own(operation.value),
+      value: operation.ignoreValue === true ? (before?.value ?? emptyBytes) : this.#detachValue(operation.value),
       createRevision: before?.createRevision ?? revision,
       modRevision: revision,
       version: (before?.version ?? 0) + 1,
       lease,
     };
     if (lease !== 0n || (before !== undefined && before.lease !== 0n)) this.leases.attach(text, lease);
-    this.#record(record, text, this.#placed(kv), changes);
+    this.#record(record, text, this.#moveToSlab(kv), changes);
     return operation.prevKv === true && before !== undefined
       ? { kind: "put", prevKv: resident(before) }
       : { kind: "put" };
   }
 
-  /** A long value is copied to its place; a short one must not be a view into a message that would stay alive with it. */
-  #own(value: Uint8Array): Uint8Array {
+  /** Copies a short value out of its request buffer. A long one is copied into a slab later. */
+  #detachValue(value: Uint8Array): Uint8Array {
     return this.#memory !== null && value.length >= this.#memory.valueBytesMin ? value : value.slice();
   }
 
-  #placed(kv: KeyValue): KeyValue {
+  #moveToSlab(kv: KeyValue): KeyValue {
     return this.#memory === null ? kv : placed(kv, this.#memory);
   }
 
@@ -394,27 +395,27 @@ export class Mvcc {
 
   #record(record: KeyRecord | undefined, text: string, kv: KeyValue, changes: HistoryEntry[]): void {
     const entry = { kv, record: this.index.append(record, text, kv) };
-    this.#remember(entry, record);
+    this.#appendHistory(entry, record);
     changes.push(entry);
   }
 
-  /** @param record what `entry` superseded a version of */
-  #remember(entry: HistoryEntry, record: KeyRecord | undefined): void {
+  /** Appends `entry` to the history and spills old values to disk. `record` is its key's record, if one existed. */
+  #appendHistory(entry: HistoryEntry, record: KeyRecord | undefined): void {
     this.history.append(entry);
     if (this.#memory === null) return;
     this.#recentBytes += valueLength(entry.kv);
     const superseded = record?.older?.at(-1);
-    const first = this.history.at(this.#settled);
+    const first = this.history.at(this.#coldEntries);
     if (record !== undefined && superseded !== undefined && superseded.modRevision < (first?.kv.modRevision ?? 0)) {
-      moveOut(superseded, this.#memory);
+      spillToDisk(superseded, this.#memory);
     }
     const { residentBytes, residentEntries = Infinity } = this.#memory;
-    while (this.#recentBytes > residentBytes || this.history.size - this.#settled > residentEntries) {
-      const settled = this.history.at(this.#settled);
+    while (this.#recentBytes > residentBytes || this.history.size - this.#coldEntries > residentEntries) {
+      const settled = this.history.at(this.#coldEntries);
       if (settled === undefined || settled === entry) return;
-      this.#settled++;
+      this.#coldEntries++;
       this.#recentBytes -= valueLength(settled.kv);
-      if (settled.kv !== settled.record.latest) moveOut(settled.kv, this.#memory);
+      if (settled.kv !== settled.record.latest) spillToDisk(settled.kv, this.#memory);
     }
   }
 
@@ -443,11 +444,11 @@ export class Mvcc {
   }
 }
 
-function moveOut(kv: KeyValue, { overflow }: MemoryOptions): void {
+function spillToDisk(kv: KeyValue, { overflow }: MemoryOptions): void {
   if (kv instanceof PlacedVersion) kv.moveTo(overflow);
 }
 
-/** `kv` null: a key that does not exist, whose counters are 0. */
+/** Evaluates a comparison. A null `kv` is a missing key, whose version and revisions are 0. */
 function compareHolds(compare: Compare, kv: KeyValue | null): boolean {
   let difference: number;
   switch (compare.target) {
@@ -481,7 +482,7 @@ function compareHolds(compare: Compare, kv: KeyValue | null): boolean {
   }
 }
 
-/** Sorts in place; `kvs` arrive by key, and the sort is stable, so ties stay by key. */
+/** Sorts in place. `kvs` is in key order and the sort is stable, so ties stay in key order. */
 function sortPairs(kvs: KeyValue[], sort: RangeSort): void {
   const sign = sort.order === "ascend" ? 1 : -1;
   if (sort.by === "key") {

@@ -3,19 +3,19 @@ import { SlabRef, type Slabs } from "../../base/slabs.ts";
 import type { KeyValue, LeaseId, Revision } from "../types.ts";
 
 export interface MemoryOptions {
-  /** Where values lie that stay in memory. */
+  /** The allocator for in-memory values. */
   readonly slabs: Slabs;
-  /** Where values of superseded versions go: watches that start in the past and reads at old revisions still find them. */
+  /** The disk storage for superseded values, which historical reads and watches still need. */
   readonly overflow: Overflow;
-  /** Values of the history that stay in memory, the newest ones. Values of living keys always do. */
+  /** The bytes of recent history that stay in memory. The current value of a key always does. */
   readonly residentBytes: number;
-  /** The same as a count, which a store at rest reaches within minutes. Default: no limit. */
+  /** The same limit as a number of entries, which even an idle store reaches within minutes. Default: no limit. */
   readonly residentEntries?: number;
-  /** Shorter values are not worth a place of their own. */
+  /** Shorter values are stored inline, without a slab cell. */
   readonly valueBytesMin: number;
 }
 
-/** A version whose value lies in a slab while it is recent or lives, and in the overflow afterwards. */
+/** A version whose value is stored in a slab while it is current or recent, and on disk afterwards. */
 export class PlacedVersion implements KeyValue {
   readonly key: Uint8Array;
   readonly createRevision: Revision;
@@ -37,7 +37,7 @@ export class PlacedVersion implements KeyValue {
     return this.#place.length;
   }
 
-  /** A copy, each time. */
+  /** Returns a new copy of the value on every access. */
   get value(): Uint8Array {
     return this.#place.read();
   }
@@ -51,10 +51,10 @@ export class PlacedVersion implements KeyValue {
     return this.#place instanceof SlabRef;
   }
 
-  /** To the overflow; where the disk does not take it, it stays. */
+  /** Spills the value to disk. It stays in memory if the write fails. */
   moveTo(overflow: Overflow): void {
     const from = this.#place;
-    // The history may still name a version that compaction has dropped.
+    // The history may still reference a version that compaction has released.
     if (!(from instanceof SlabRef) || !from.held) return;
     const place = overflow.put(from.view());
     if (place === null) return;
@@ -62,18 +62,18 @@ export class PlacedVersion implements KeyValue {
     from.release();
   }
 
-  /** It was compacted away. */
+  /** Frees the value after its version was compacted. */
   release(): void {
     this.#place.release();
   }
 }
 
-/** The version as it is kept. */
+/** Returns the stored form of a version, with a long value moved into a slab. */
 export function placed(kv: KeyValue, { slabs, valueBytesMin }: MemoryOptions): KeyValue {
   return kv.value.length < valueBytesMin ? kv : new PlacedVersion(kv, slabs.put(kv.value));
 }
 
-/** The version as readers get it: bytes of its own, whatever becomes of the place. */
+/** Returns a plain pair for readers, whose value stays valid after the stored one is moved or freed. */
 export function resident(kv: KeyValue): KeyValue {
   if (!(kv instanceof PlacedVersion)) return kv;
   const { key, value, createRevision, modRevision, version, lease } = kv;

@@ -6,11 +6,13 @@ import { keptVersions, type KeyRecord } from "./key_index.ts";
 import type { Mvcc } from "./mvcc.ts";
 
 /**
- * The whole state as bytes, little-endian: magic, revision and compactRevision (f64), the leases (count f64; id i64, TTL
- * f64, what a checkpoint left of it or 0 f64), the active alarms (count f64; kind u32, length u32, member id), the pairs older than the history by key, the
- * history in its order; behind each of the two lists a u32 of ones. A pair: lengths of key and value (u32), create, mod,
- * version (f64), lease (i64), key, value. Equal states give equal bytes, whatever was freed when. Not msgpack: this is
- * one copy of the bytes.
+ * The snapshot's magic number. The format is little-endian:
+ * - magic, then revision and compactRevision (f64)
+ * - leases: count (f64), each with id (i64), TTL and checkpointed TTL or 0 (f64)
+ * - alarms: count (f64), each with kind (u32), length (u32) and member id
+ * - the pairs older than the history by key, then the history in order; each list ends with 0xffffffff
+ * A pair is: key and value lengths (u32), create, mod, version (f64), lease (i64), key, value. Equal states give equal
+ * bytes. Unlike msgpack, this format needs only one copy of the data.
  */
 const magic = 0x33505353;
 /** The magic number of snapshots whose leases have no checkpoints. */
@@ -20,16 +22,16 @@ const countedMagic = 0x31505353;
 const endOfList = 0xffffffff;
 const littleEndian = true;
 
-/** A part is at least this long; the last one may be shorter. */
+/** A part is emitted once it reaches this size. */
 const partBytes = 256 * 1024;
-/** Old values may have to come from the disk, one by one: after so many an empty part lets the reader pause. */
+/** Old values may be read from disk one by one, so after this many an empty part lets the consumer yield. */
 const valuesPerPause = 8;
-/** Keys looked at for one part: those without an old version cost time and give no bytes. */
+/** The most keys scanned per part. Keys without an old version take time but add no bytes. */
 const keysPerPart = 4_096;
 
 /**
- * The state as of now, in parts that are made one by one while commands go on being applied: versions do not change, and
- * none is freed before the end. Close it, whether it was read to its end or not.
+ * A point-in-time snapshot that is encoded incrementally while commands are being applied. This is safe because
+ * versions are immutable and none is freed while it is open. Always close it.
  */
 export class SnapshotOfMvcc {
   readonly #mvcc: Mvcc;
@@ -42,7 +44,7 @@ export class SnapshotOfMvcc {
     this.#mvcc = mvcc;
     this.#revision = mvcc.revision;
     this.#compactRevision = mvcc.compactRevision;
-    this.#first = writeFirst({
+    this.#first = writeHeader({
       revision: mvcc.revision,
       compactRevision: mvcc.compactRevision,
       leases: mvcc.leases.ids().map((id) => ({
@@ -61,7 +63,7 @@ export class SnapshotOfMvcc {
     this.#mvcc.pins--;
   }
 
-  /** Once. Throws when it was closed in between. */
+  /** Yields the encoded parts. It can be called only once, and throws if the snapshot is closed meanwhile. */
   *parts(): Generator<Uint8Array> {
     this.#checkOpen();
     const writer = this.#first;
@@ -84,15 +86,12 @@ export class SnapshotOfMvcc {
     yield takePart(writer);
   }
 
-  /** Much may have happened before the caller came back for more. */
+  /** The snapshot may have been closed while the generator was suspended. */
   #checkOpen(): void {
     if (this.#closed) throw new Error("The snapshot was closed before its end");
   }
 
-  /**
-   * The kept versions from before the history, by key: at most one a key.
-   * @return the key to go on from, or null
-   */
+  /** Writes the versions that predate the history, at most one per key. Returns the key to resume from, or null. */
   #writeOlder(writer: ByteWriter, from: string): string | null {
     let left = keysPerPart;
     let next: string | null = null;
@@ -110,34 +109,31 @@ export class SnapshotOfMvcc {
   }
 }
 
-/**
- * The snapshot of a store that begins with given pairs, all of them from before its oldest readable revision. They come
- * one by one, by key; parts leave as they fill.
- */
+/** Builds the snapshot of a store that has the given pairs and no history. Pairs must be added in key order. */
 export class SettledSnapshot {
   readonly #writer: ByteWriter;
 
   constructor({ revision, leases }: { readonly revision: number; readonly leases: ReadonlyMap<LeaseId, number> }) {
     const granted = [...leases].map(([id, ttlSeconds]) => ({ id, ttlSeconds, checkpointSeconds: 0 }))
       .sort((a, b) => a.id < b.id ? -1 : 1);
-    this.#writer = writeFirst({ revision, compactRevision: revision, leases: granted, alarms: [] });
+    this.#writer = writeHeader({ revision, compactRevision: revision, leases: granted, alarms: [] });
   }
 
-  /** A part, when one is full. */
+  /** Adds a pair. Returns a part if one is full, and otherwise null. */
   add(kv: KeyValue): Uint8Array | null {
     writePair(this.#writer, kv);
     return this.#writer.length < partBytes ? null : takePart(this.#writer);
   }
 
-  /** The last part. */
+  /** Returns the last part. */
   end(): Uint8Array {
     this.#writer.u32(endOfList);
-    this.#writer.u32(endOfList); // there is no history
+    this.#writer.u32(endOfList); // The history is empty.
     return takePart(this.#writer);
   }
 }
 
-interface Beginning {
+interface SnapshotHeader {
   readonly revision: number;
   readonly compactRevision: number;
   /** The leases, sorted by ID. */
@@ -145,7 +141,7 @@ interface Beginning {
   readonly alarms: readonly Alarm[];
 }
 
-function writeFirst({ revision, compactRevision, leases, alarms }: Beginning): ByteWriter {
+function writeHeader({ revision, compactRevision, leases, alarms }: SnapshotHeader): ByteWriter {
   const writer = new ByteWriter(partBytes + 64 * 1024, littleEndian);
   writer.u32(magic);
   writer.f64(revision);
@@ -166,7 +162,7 @@ function writeFirst({ revision, compactRevision, leases, alarms }: Beginning): B
   return writer;
 }
 
-/** All of it at once: for tests, and checkers. */
+/** Encodes a snapshot as a single buffer, for tests and checkers. */
 export function encodeSnapshot(mvcc: Mvcc): Uint8Array {
   const snapshot = new SnapshotOfMvcc(mvcc);
   try {
@@ -176,7 +172,9 @@ export function encodeSnapshot(mvcc: Mvcc): Uint8Array {
   }
 }
 
-/** Replaces what `mvcc` holds. Throws RangeError when the bytes end early, BugError when they are no snapshot. */
+/**
+ * Replaces the content of `mvcc`. Throws RangeError for a truncated snapshot, and BugError for a wrong magic number.
+ */
 export function restoreSnapshot(mvcc: Mvcc, bytes: Uint8Array): void {
   const reader = new ByteReader(bytes, littleEndian);
   const kind = reader.u32();
@@ -199,7 +197,7 @@ export function restoreSnapshot(mvcc: Mvcc, bytes: Uint8Array): void {
   for (let list = 0; list < 2; list++) {
     for (let left = reader.f64(); left > 0; left--) mvcc.load(readPair(reader, reader.u32()));
   }
-  if (!reader.done) readAlarms(mvcc, reader); // written before there were alarms
+  if (!reader.done) readAlarms(mvcc, reader); // The oldest snapshots have no alarms.
 }
 
 function readAlarms(mvcc: Mvcc, reader: ByteReader): void {

@@ -11,8 +11,8 @@ export interface MemberIdentity {
 }
 
 /**
- * Why a member refuses a hello, or null if it does not.
- * @param certificate the subject that the sender has proved; null without TLS
+ * Returns the frame that rejects a hello, or null if the hello is accepted.
+ * @param certificate the sender's verified identity, or null without TLS
  */
 export function refusalOf(hello: Hello, certificate: PeerIdentity | null, self: MemberIdentity): Refusal | null {
   const refused = (reason: string): Refusal => ({ kind: "refused", reason });

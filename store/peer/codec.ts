@@ -4,17 +4,17 @@ import { entriesBytes, readEntries, writeEntries } from "../raft/entry_codec.ts"
 import { decodeConfiguration } from "../raft/configuration.ts";
 import type { MemberId, Message, SnapshotPoint, Term } from "../raft/messages.ts";
 
-/** One frame between members. `from` and `to` of a message are the connection's own and do not travel. */
+/** One frame between members. A message's `from` and `to` are implied by the connection and are not encoded. */
 export type PeerFrame =
-  /** The first frame on a connection: who dials whom. */
+  /** The first frame on a connection, which identifies both ends. */
   | {
     readonly kind: "hello";
-    /** The oldest protocol version that the sender speaks. */
+    /** The oldest protocol version that the sender supports. */
     readonly version: number;
     readonly clusterId: string;
     readonly from: string;
     readonly to: string;
-    /** Where the one who dials listens: whom it dials may not have heard of it yet. "": nowhere. */
+    /** The sender's listen address, or "". The receiver may not know the sender yet. */
     readonly address: Address;
   }
   | { readonly kind: "message"; readonly message: Message }
@@ -28,26 +28,26 @@ export type PeerFrame =
   }
   /** The receiver has all bytes before `received`. */
   | { readonly kind: "chunkAck"; readonly point: SnapshotPoint; readonly received: number }
-  /** From member to member past the log; may get lost. Short. */
+  /** A short, best-effort message that bypasses the log. */
   | { readonly kind: "note"; readonly data: Uint8Array }
-  /** Follows the hello: the newest protocol version that the sender speaks. */
+  /** Follows the hello, with the newest protocol version that the sender supports. */
   | { readonly kind: "offer"; readonly version: number }
-  /** The response to an offer: the version of this connection. Without it, that is 4. */
+  /** The response to an offer, with the negotiated version. Without a welcome, the version is 4. */
   | { readonly kind: "welcome"; readonly version: number }
   /** Since version 5, in both directions of a connection between machines. */
   | { readonly kind: "keepalive" }
-  /** Since version 6, from a leader: its next heartbeat comes in so many ticks. */
+  /** Since version 6. The leader goes quiescent: its next heartbeat is `ticks` ticks away. */
   | { readonly kind: "rest"; readonly ticks: number }
-  /** Since version 6: the sender ticks again, and the receiver must too. */
+  /** Since version 6. The sender has left quiescence, and the receiver must too. */
   | { readonly kind: "wake" }
   /** Refuses a hello: its sender was removed from the cluster. */
   | { readonly kind: "removed" }
   /** Refuses a hello: its sender's store was replaced by a recovery or a restore. */
   | { readonly kind: "superseded" }
-  /** Refuses a hello for another reason. A member of version 4 closes the connection at any frame that comes back. */
+  /** Refuses a hello for any other reason. A version 4 member closes the connection on any reply. */
   | { readonly kind: "refused"; readonly reason: string };
 
-/** Two members talk in the newest version that both speak. */
+/** Two members use the newest version that both support. */
 export const protocolVersions = { oldest: 4, newest: 6 } as const;
 /** The first version with `rest` and `wake`. */
 export const restVersion = 6;
@@ -63,7 +63,7 @@ const superseded = 8;
 const refused = 9;
 const rest = 10;
 const wake = 11;
-/** Message kinds, from 16 on; the place in this list is the wire code. Append only. */
+/** A message's wire code is `firstKind` plus its index in this list, so only append to it. */
 const kinds = [
   "preVote",
   "vote",
@@ -115,7 +115,7 @@ export function encodePeerFrame(frame: PeerFrame): Uint8Array<ArrayBuffer> {
       writer.bytes(frame.data);
       break;
     case "offer":
-      // Written as the acknowledgement of a snapshot at index 0. None exists, so a member of version 4 ignores it.
+      // Encoded as a chunk acknowledgement for index 0. No such snapshot exists, so version 4 members ignore it.
       return encodePeerFrame({ kind: "chunkAck", point: { index: 0, term: 0 }, received: frame.version });
     case "welcome":
       writer.u8(welcome);
@@ -196,7 +196,7 @@ function writeMessage(writer: ByteWriter, message: Message): void {
   }
 }
 
-/** Null: no frame of ours; close the connection. */
+/** Decodes a frame. Returns null if it is invalid, in which case the caller should close the connection. */
 export function decodePeerFrame(bytes: Uint8Array, link: { from: MemberId; to: MemberId }): PeerFrame | null {
   try {
     const reader = new ByteReader(bytes);
@@ -277,7 +277,8 @@ function readMessage(
       const commit = reader.counter();
       const entries = readEntries(reader);
       const contiguous = entries.length === 0 || entries[0]?.index === prevIndex + 1;
-      for (const entry of entries) if (entry.kind === "config") decodeConfiguration(entry.data); // or RangeError
+      // Throws RangeError if it is invalid.
+      for (const entry of entries) if (entry.kind === "config") decodeConfiguration(entry.data);
       return contiguous ? { kind, ...head, prevIndex, prevTerm, commit, entries } : null;
     }
     case "commit":

@@ -1,6 +1,6 @@
 import { keepaliveMs, silenceMs } from "./limits.ts";
 
-/** The keepalive timers of one end of a connection. They count ticks, so a stall of this member is not held against the peer. */
+/** The keepalive timers of one connection end. They count ticks, so a local stall does not time out the peer. */
 export class Keepalive {
   #silentMs = 0;
   #sinceSentMs = 0;

@@ -1,37 +1,37 @@
 /**
- * Bytes queued on a connection to a peer before messages are dropped: Raft repeats what matters, a queue without bound
- * would only make a slow peer slower. Above one frame of the largest command (see replica/limits.ts).
+ * Messages to a peer are dropped while this much is queued. Raft retransmits what matters, and an unbounded queue would
+ * only slow the peer further. The limit exceeds the largest command (see replica/limits.ts).
  */
 export const maxPeerBufferedBytes = 32 * 1024 * 1024;
-/** Bytes of a snapshot in one frame: small enough that heartbeats behind it are not late. */
+/** The snapshot bytes per frame, small enough not to delay heartbeats. */
 export const snapshotChunkBytes = 256 * 1024;
-/** Chunks sent and not yet acknowledged. */
+/** The most unacknowledged chunks. */
 export const snapshotWindowChunks = 8;
-/** Between machines: the size of a chunk, and the smallest window. */
+/** The chunk size and minimum window for a remote peer. */
 export const pacedChunkBytes = 32 * 1024;
-/** Between machines, the window is what was acknowledged in so many ticks. That bounds the wait of a heartbeat behind it. */
+/** A remote peer's window is the data it acknowledged in this many ticks, which bounds the delay of heartbeats. */
 export const pacedWindowTicks = 4;
-/** The largest snapshot a member takes in. */
+/** The largest snapshot that a member accepts. */
 export const maxSnapshotBytes = 2 * 1024 * 1024 * 1024;
 /** Ticks without an acknowledged chunk after which a transfer has failed. */
 export const snapshotStallTicks = 40;
-/** The same between machines, where several retransmissions in a row must not restart a long transfer. */
+/** The stall limit for a remote peer, long enough that a few TCP retransmissions do not restart a transfer. */
 export const pacedStallTicks = 200;
-/** Between machines, a dial is given up after this. Linux sends the SYN again after 1 s, so one leaves every second. */
+/** The dial timeout for a remote peer. Linux resends a SYN after 1 s, so one is sent every second. */
 export const dialMs = 2_000;
-/** Between machines, each end of a connection sends a keepalive this often, and closes it after so long a silence. */
+/** The keepalive interval of remote connections, and the silence after which they are closed. */
 export const keepaliveMs = 250;
 export const silenceMs = 2_000;
-/** Problems with peers that are remembered, so that each is logged once. */
+/** The most peer problems that are remembered in order to log each only once. */
 export const maxLoggedProblems = 64;
-/** Ticks an accepted connection may take to say who it is. */
+/** The ticks that an accepted connection may take to send its hello. */
 export const helloTicks = 40;
-/** Accepted connections that have not said who they are; further ones are closed. */
+/** The most accepted connections without a hello. Further ones are closed. */
 export const maxUnidentifiedConnections = 64;
-/** First and longest wait between two tries to reach a peer, in ticks. */
+/** The initial and maximum reconnect back-off, in ticks. */
 export const redialTicksMin = 1;
 export const redialTicksMax = 16;
-/** Ticks in which a removed member is still talked to: it hears of its removal, and votes for those who stay. */
+/** How long a removed member stays connected, so that it learns of its removal and can still vote. */
 export const lingerTicks = 160;
-/** Members that this one has not heard of and that dial it: as many as may have been added while it was away. */
+/** The most unknown members that may connect. They may have been added while this member was down. */
 export const maxUnknownMembers = 8;

@@ -11,18 +11,18 @@ export interface PeerLinkOptions {
   readonly address: Address;
   readonly tickMs: number;
   readonly hello: Hello;
-  /** There is a connection, and the peer will be told who dialled. */
+  /** Called when the connection has opened. */
   readonly onOpened: () => void;
-  /** The connection that was there has ended. @param isSilent it was given up, and the peer may still run */
+  /** Called when the connection ends. `isSilent` means that it timed out, so the peer may still be running. */
   readonly onLost: (isSilent: boolean) => void;
-  /** The peer has refused the connection with this frame. */
+  /** Called with the frame by which the peer rejected the connection. */
   readonly onRefused: (frame: PeerFrame) => void;
-  /** Why a peer on another machine cannot be reached. */
+  /** Called with the reason when a remote peer is unreachable. */
   readonly onUnreachable: (reason: string) => void;
   readonly onWelcome: () => void;
 }
 
-/** The connection this member dials to send to one peer; what comes the other way comes on the peer's own. */
+/** The outgoing connection to one peer. The peer sends its messages on a connection that it dials itself. */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
   #address: Address;
@@ -30,9 +30,9 @@ export class PeerLink {
   #dialing: AbortController | null = null;
   /** Ticks since the current dial or connection began. */
   #ageTicks = 0;
-  /** Null for a unix socket, whose end the kernel reports. */
+  /** Null for a Unix socket, where the kernel reports a disconnect. */
   #keepalive: Keepalive | null = null;
-  /** The protocol version that the peer has answered; null before that, and for a peer of version 4. */
+  /** The negotiated protocol version. It is null before the welcome, and for a version 4 peer. */
   #version: number | null = null;
   #waitTicks = 0;
   #backoffTicks = redialTicksMin;
@@ -60,7 +60,7 @@ export class PeerLink {
     return this.#options.routes.isRemote(this.#address);
   }
 
-  /** @return false when the frame was dropped: not connected, or too much is queued */
+  /** Sends a frame. Returns false if it was dropped because the link is down or congested. */
   send(frame: PeerFrame): boolean {
     return this.canSend && this.sendEncoded(encodePeerFrame(frame));
   }
@@ -69,14 +69,14 @@ export class PeerLink {
     return this.#connection !== null && this.#connection.bufferedBytes <= maxPeerBufferedBytes;
   }
 
-  /** As {@linkcode send}; others may be sent the same bytes. */
+  /** Like {@linkcode send}, for an encoded frame that can be shared between peers. */
   sendEncoded(frame: Uint8Array): boolean {
     if (!this.canSend) return false;
     this.#connection?.send(frame);
     return true;
   }
 
-  /** The peer has just dialled us, so it is there: try at once. @param address where it listens, if it has proved its name */
+  /** Redials without back-off, because the peer has just connected to us. `address` is its authenticated address. */
   hurry(address = this.#address): void {
     this.#address = address;
     this.#backoffTicks = redialTicksMin;
@@ -84,7 +84,7 @@ export class PeerLink {
     this.#dial();
   }
 
-  /** A frame came on the peer's own connection. From a peer of version 4, that is the only sign of life. */
+  /** Called for frames on the peer's own connection, which are a version 4 peer's only sign of life. */
   heardOtherwise(): void {
     if (!this.#isWelcome) this.#keepalive?.heard();
   }

@@ -11,7 +11,7 @@ import {
   snapshotWindowChunks,
 } from "./limits.ts";
 
-/** One snapshot on its way to one member: a window of chunks, moved on by acknowledgements. Pure. */
+/** The I/O-free state of sending one snapshot to one member, with a sliding window of chunks. */
 export class SnapshotSender {
   readonly point: SnapshotPoint;
   readonly #term: Term;
@@ -21,10 +21,10 @@ export class SnapshotSender {
   #idleTicks = 0;
   #started = false;
   readonly #isPaced: boolean;
-  /** The progress that was acknowledged at each of the last ticks, the oldest first. */
+  /** The acknowledged offset at each recent tick, oldest first. */
   readonly #history: number[] = [];
 
-  /** @param isPaced the window follows the link's throughput, as it must between machines */
+  /** @param isPaced whether the window adapts to the link's throughput, as remote peers require */
   constructor(point: SnapshotPoint, term: Term, data: Uint8Array, isPaced = false) {
     this.#isPaced = isPaced;
     this.point = point;
@@ -50,7 +50,7 @@ export class SnapshotSender {
     this.#idleTicks = 0;
   }
 
-  /** Chunks that the window lets through now. */
+  /** Returns the chunks that the window currently allows. */
   next(): PeerFrame[] {
     const frames: PeerFrame[] = [];
     const { point } = this;
@@ -69,13 +69,13 @@ export class SnapshotSender {
   }
 }
 
-/** Chunks of one snapshot coming in, in order. Pure. */
+/** Reassembles a snapshot from chunks that arrive in order. It performs no I/O. */
 export class SnapshotReceiver {
   #point: SnapshotPoint | null = null;
   #buffer = emptyBytes;
   #received = 0;
 
-  /** @return what to acknowledge, and the data once it is whole; null for a chunk that fits nothing */
+  /** Adds a chunk. Returns the offset to acknowledge and, once complete, the data; or null for an unexpected chunk. */
   take(frame: Extract<PeerFrame, { kind: "chunk" }>): { received: number; data: Uint8Array | null } | null {
     if (frame.offset === 0) {
       if (frame.total > maxSnapshotBytes) return null;

@@ -16,7 +16,7 @@ import { PeerLink } from "./peer_link.ts";
 import { SnapshotReceiver, SnapshotSender } from "./snapshot_transfer.ts";
 
 export interface TransportConfig extends MemberIdentity, RouteConfig {
-  /** Where this member listens; undefined: nowhere, it has no peers. */
+  /** This member's listen address, or undefined if it has no peers. */
   readonly address: Address | undefined;
   readonly tickMs: number;
 }
@@ -25,25 +25,25 @@ export interface TransportConfig extends MemberIdentity, RouteConfig {
 export interface TransportEvents {
   onMessage(message: Message): void;
   onNote(from: MemberId, note: Uint8Array): void;
-  /** This peer leads, and its next heartbeat comes in so many ticks. */
+  /** Called when the leader goes quiescent. Its next heartbeat is `ticks` ticks away. */
   onRest(from: MemberId, ticks: number): void;
-  /** This peer's rest has ended. */
+  /** Called when a peer leaves quiescence. */
   onWake(from: MemberId): void;
-  /** This peer can be talked to. */
+  /** Called when the connection to a peer opens. */
   onConnected(member: MemberId): void;
-  /** A connection with this peer, of either direction, has ended. */
+  /** Called when an incoming or outgoing connection with a peer ends. */
   onConnectionLost(member: MemberId): void;
-  /** Messages to this peer were dropped. */
+  /** Called when messages to a peer were dropped. */
   onDropped(member: MemberId): void;
   onSnapshotSent(member: MemberId, delivered: boolean): void;
-  /** A peer says that this member was removed from the cluster. */
+  /** Called when a peer reports that this member was removed from the cluster. */
   onRemoved(): void;
-  /** A peer says that this member's store was replaced by another. */
+  /** Called when a peer reports that this member's store was replaced by a restore or recovery. */
   onSuperseded(by: MemberId): void;
   wasRemoved(member: MemberId): boolean;
-  /** Returns the cluster's members as of this snapshot. @throws RangeError when the bytes are no snapshot */
+  /** Returns the configuration stored in a snapshot. @throws RangeError if the snapshot is invalid */
   configurationIn(snapshot: Uint8Array): Configuration;
-  /** Null: it is not there any more. */
+  /** Reads a snapshot from disk. Returns null if it no longer exists. */
   loadSnapshot(point: SnapshotPoint): Promise<Uint8Array | null>;
 }
 
@@ -56,11 +56,11 @@ interface Peer {
   incoming: FrameConnection | null;
   /** The keepalive state of that connection, once the peer has sent one on it. */
   keepalive: Keepalive | null;
-  /** It was removed, and may still hear of it, or is a guest: ticks left. Null for a member. */
+  /** The ticks until a removed or unknown peer is forgotten. Null for a member. */
   leavingTicks: number | null;
 }
 
-/** Moves messages between members: one dialled connection a peer and direction, snapshots in chunks beside them. */
+/** Carries Raft messages and chunked snapshots between members, over one connection per peer and direction. */
 export class Transport {
   readonly #config: TransportConfig;
   readonly #events: TransportEvents;
@@ -68,7 +68,7 @@ export class Transport {
   readonly #routes: Routes;
   readonly #peers = new Map<MemberId, Peer>();
   /** Accepted connections without a hello yet, and the ticks each has left. */
-  readonly #strangers = new Map<FrameConnection, number>();
+  readonly #unidentified = new Map<FrameConnection, number>();
   /** The member that each logged problem concerns, by the problem's text. */
   readonly #problems = new Map<string, MemberId>();
   #listener: Pick<Listener, "close"> | null = null;
@@ -88,14 +88,14 @@ export class Transport {
     for (const peer of this.#peers.values()) peer.link.tick();
   }
 
-  /** Sets the peers and their addresses. A peer that is missing may be talked to for a little longer. */
+  /** Sets the peers and their addresses. A removed peer stays connected for `lingerTicks`. */
   setPeers(peers: readonly { readonly id: MemberId; readonly peerAddress: Address }[]): void {
     for (const { id, peerAddress } of peers) {
       const known = this.#peers.get(id);
       if (known?.address === peerAddress) known.leavingTicks = null;
       else if (id !== this.#config.id) {
-        if (known !== undefined) this.#forget(id, known); // it has moved
-        this.#peers.set(id, this.#meet(id, peerAddress));
+        if (known !== undefined) this.#forget(id, known); // The peer's address changed.
+        this.#peers.set(id, this.#createPeer(id, peerAddress));
       }
     }
     for (const [id, peer] of this.#peers) {
@@ -103,12 +103,12 @@ export class Transport {
     }
   }
 
-  /** Something that this peer sent or takes can travel now. */
+  /** Whether the outgoing connection to a peer is open. */
   connected(id: MemberId): boolean {
     return this.#peers.get(id)?.link.connected === true;
   }
 
-  #meet(id: MemberId, address: Address): Peer {
+  #createPeer(id: MemberId, address: Address): Peer {
     const { clusterId, id: from, tickMs, address: own = "" } = this.#config;
     const link = new PeerLink({
       routes: this.#routes,
@@ -116,7 +116,7 @@ export class Transport {
       tickMs,
       hello: { kind: "hello", version: protocolVersions.oldest, clusterId, from, to: id, address: own },
       onOpened: () => this.#closed || this.#events.onConnected(id),
-      onLost: (isSilent) => this.#lost(id, isSilent),
+      onLost: (isSilent) => this.#onLost(id, isSilent),
       onRefused: (frame) => {
         if (frame.kind === "removed") this.#events.onRemoved();
         else if (frame.kind === "superseded") this.#events.onSuperseded(id);
@@ -145,8 +145,8 @@ export class Transport {
       else if (!peer.link.canSend) this.#events.onDropped(message.to);
       else if (message.kind !== "append") peer.link.send({ kind: "message", message });
       else {
-        // Most of the time all followers lack the same: one encoding serves them all.
-        if (last === null || !saysTheSame(message, last.append)) {
+        // Followers usually need the same entries, so reuse the previous encoding.
+        if (last === null || !isSameAppend(message, last.append)) {
           last = { append: message, bytes: encodePeerFrame({ kind: "message", message }) };
         }
         peer.link.sendEncoded(last.bytes);
@@ -154,24 +154,24 @@ export class Transport {
     }
   }
 
-  /** Past the log, to a peer that can be reached; otherwise it is lost. */
+  /** Sends a best-effort message that bypasses the log. It is dropped if the peer is unreachable. */
   sendNote(to: MemberId, data: Uint8Array): void {
     this.#peers.get(to)?.link.send({ kind: "note", data });
   }
 
-  /** Every peer can be told of a rest. One that is leaving still counts ticks, so there must be none. */
+  /** Whether all peers are connected and support quiescence. A leaving peer prevents it, since it needs ticks. */
   get canRest(): boolean {
     return this.#peers.values().every(({ link, leavingTicks }) =>
       leavingTicks === null && link.canSend && link.version >= restVersion
     );
   }
 
-  /** To every peer; only if {@linkcode canRest}. */
+  /** Announces quiescence to every peer. Check {@linkcode canRest} first. */
   sendRest(ticks: number): void {
     for (const { link } of this.#peers.values()) link.send({ kind: "rest", ticks });
   }
 
-  /** @param to absent: to every peer */
+  /** Wakes the peer `to`, or all peers if it is omitted. */
   sendWake(to?: MemberId): void {
     for (const [id, { link }] of this.#peers) {
       if ((to ?? id) === id && link.version >= restVersion) link.send({ kind: "wake" });
@@ -179,8 +179,8 @@ export class Transport {
   }
 
   tick(): void {
-    for (const [connection, ticksLeft] of this.#strangers) {
-      if (ticksLeft > 0) this.#strangers.set(connection, ticksLeft - 1);
+    for (const [connection, ticksLeft] of this.#unidentified) {
+      if (ticksLeft > 0) this.#unidentified.set(connection, ticksLeft - 1);
       else connection.close();
     }
     for (const [id, peer] of this.#peers) {
@@ -202,7 +202,7 @@ export class Transport {
       peer.link.close();
       peer.incoming?.close();
     }
-    for (const connection of this.#strangers.keys()) connection.close();
+    for (const connection of this.#unidentified.keys()) connection.close();
     await this.#listener?.close();
   }
 
@@ -214,8 +214,11 @@ export class Transport {
     this.#log.warn(message, { member, reason });
   }
 
-  /** Silence is no proof that the peer has ended: the election timeout judges that, since it adapts to a slow machine. */
-  #lost(id: MemberId, isSilent = false): void {
+  /**
+   * Handles a lost connection. A timeout does not prove that the peer died, so that is left to the adaptive election
+   * timeout.
+   */
+  #onLost(id: MemberId, isSilent = false): void {
     if (this.#closed) return;
     const peer = this.#peers.get(id);
     if (peer === undefined) return;
@@ -227,16 +230,16 @@ export class Transport {
   // ---- incoming -----------------------------------------------------------------------------------------------
 
   #accept(connection: FrameConnection): void {
-    if (this.#closed || this.#strangers.size >= maxUnidentifiedConnections) return connection.close();
-    this.#strangers.set(connection, helloTicks);
-    connection.onClose = () => void this.#strangers.delete(connection);
+    if (this.#closed || this.#unidentified.size >= maxUnidentifiedConnections) return connection.close();
+    this.#unidentified.set(connection, helloTicks);
+    connection.onClose = () => void this.#unidentified.delete(connection);
     connection.onFrame = (bytes) => {
-      this.#strangers.delete(connection);
-      this.#introduce(connection, decodePeerFrame(bytes, { from: "", to: this.#config.id }));
+      this.#unidentified.delete(connection);
+      this.#handleHello(connection, decodePeerFrame(bytes, { from: "", to: this.#config.id }));
     };
   }
 
-  #introduce(connection: FrameConnection, hello: PeerFrame | null): void {
+  #handleHello(connection: FrameConnection, hello: PeerFrame | null): void {
     if (hello?.kind !== "hello") {
       this.#warnOnce("refused a connection", "", "it did not begin with a hello");
       return connection.close();
@@ -248,17 +251,17 @@ export class Transport {
     if (known === undefined && this.#events.wasRemoved(from)) {
       return this.#refuse(connection, from, { kind: "removed" });
     }
-    const peer = known ?? this.#host(from, address);
+    const peer = known ?? this.#addUnknownPeer(from, address);
     if (peer === null) return this.#refuse(connection, from, { kind: "refused", reason: "it is not a member" });
-    this.#closeIncoming(peer); // the peer dials one at a time: the older one is dead, only not yet noticed
+    this.#closeIncoming(peer); // A peer dials one connection at a time, so the older one is dead.
     peer.incoming = connection;
     connection.onFrame = (bytes) => this.#receive(from, peer, connection, bytes);
     connection.onClose = () => {
       if (peer.incoming !== connection) return;
       this.#closeIncoming(peer);
-      this.#lost(from);
+      this.#onLost(from);
     };
-    // A member that missed the entry with a peer's new address could otherwise never answer it.
+    // Use the announced address, in case this member missed the log entry that changed it.
     peer.link.hurry(connection.peer !== null && isTcp(address) ? address : undefined);
   }
 
@@ -269,7 +272,7 @@ export class Transport {
       refusal.kind === "refused" ? refusal.reason : `it was ${refusal.kind}`,
     );
     connection.onFrame = () => {};
-    this.#strangers.set(connection, helloTicks); // the peer closes it once the refusal has arrived
+    this.#unidentified.set(connection, helloTicks); // the peer closes it once the refusal has arrived
     connection.send(encodePeerFrame(refusal));
   }
 
@@ -281,14 +284,14 @@ export class Transport {
   }
 
   /**
-   * Accepts an unknown peer as a guest. A member that was away while others were added knows none of them, and can
-   * learn of them only from the leader, which may be one of them (paper §6; etcd's rafthttp calls them remotes).
-   * @return null when there are too many, or it cannot be answered
+   * Temporarily accepts an unknown peer. A member that was down while others were added can only learn of them from the
+   * leader, which may be one of them (paper §6; etcd's rafthttp calls them remotes).
+   * @return null if there are too many unknown peers, or this one has no valid ID and address
    */
-  #host(id: MemberId, address: Address): Peer | null {
+  #addUnknownPeer(id: MemberId, address: Address): Peer | null {
     const guests = [...this.#peers.values()].filter((peer) => peer.leavingTicks !== null).length;
     if (id === "" || id === this.#config.id || address === "" || guests >= maxUnknownMembers) return null;
-    const guest = this.#meet(id, address);
+    const guest = this.#createPeer(id, address);
     guest.leavingTicks = lingerTicks;
     this.#peers.set(id, guest);
     return guest;
@@ -319,7 +322,7 @@ export class Transport {
         return this.#receiveChunk(from, peer, frame);
       case "chunkAck":
         peer.sender?.acknowledge(frame.point, frame.received);
-        return this.#moveTransfer(from, peer);
+        return this.#advanceTransfer(from, peer);
       default:
         this.#log.warn("closed a connection: cannot decode a frame", { member: from });
         return connection.close();
@@ -333,10 +336,10 @@ export class Transport {
     if (this.#closed) return;
     if (data === null || !peer.link.connected) return this.#events.onSnapshotSent(message.to, false);
     peer.sender = new SnapshotSender(message.point, message.term, data, peer.link.isRemote);
-    this.#moveTransfer(message.to, peer);
+    this.#advanceTransfer(message.to, peer);
   }
 
-  #moveTransfer(to: MemberId, peer: Peer): void {
+  #advanceTransfer(to: MemberId, peer: Peer): void {
     if (peer.sender === null) return;
     if (peer.sender.delivered) return this.#endTransfer(to, peer, true);
     for (const frame of peer.sender.next()) {
@@ -351,7 +354,7 @@ export class Transport {
 
   #receiveChunk(from: MemberId, peer: Peer, frame: Extract<PeerFrame, { kind: "chunk" }>): void {
     const taken = peer.receiver.take(frame);
-    if (taken === null) return; // the sender notices by the clock and starts again
+    if (taken === null) return; // The sender will time out and restart the transfer.
     const { point, term } = frame;
     peer.link.send({ kind: "chunkAck", point, received: taken.received });
     const { data } = taken;
@@ -366,11 +369,8 @@ export class Transport {
   }
 }
 
-/**
- * Compares two messages of one leader in one turn. Entries are equal if they are the same objects, and if both ends
- * are, all in between are.
- */
-function saysTheSame(a: AppendMessage, b: AppendMessage): boolean {
+/** Whether two appends from one leader turn are identical. Comparing their first and last entries is enough. */
+function isSameAppend(a: AppendMessage, b: AppendMessage): boolean {
   return a.term === b.term && a.prevIndex === b.prevIndex && a.prevTerm === b.prevTerm && a.commit === b.commit &&
     a.entries.length === b.entries.length && a.entries[0] === b.entries[0] && a.entries.at(-1) === b.entries.at(-1);
 }

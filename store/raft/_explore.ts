@@ -19,18 +19,18 @@ function deepEqual<T>(actual: T, expected: T, what: string): void {
   equal(JSON.stringify(actual), JSON.stringify(expected), what);
 }
 
-/** For tests: what must hold after every step (paper figure 3), and between a core's inputs and its `ready()`. */
+/** Checks Raft's safety properties (paper figure 3) after every test step, and around each `ready()`. */
 export class SafetyChecker {
   readonly #leaders = new Map<number, string>();
   readonly #applied: string[] = [];
   readonly #terms = new Map<string, number>();
   /** The commit index of each leader of a term. */
   readonly #commits = new Map<string, number>();
-  /** Reads asked for and not answered: what somebody knew to be committed at that moment. */
+  /** The highest commit index in the cluster at the time each read was requested. */
   readonly #reads = new Map<number, number>();
-  /** The highest index that anybody knew to be committed. */
+  /** The highest commit index that any member has reached. */
   #committed = 0;
-  /** Reads that were answered. */
+  /** The number of completed reads. */
   answered = 0;
 
   check(cluster: TestCluster, restarted: ReadonlySet<string>): void {
@@ -57,10 +57,7 @@ export class SafetyChecker {
     }
   }
 
-  /**
-   * Checks the entries that a core is about to hand out as committed, while it still has the configuration that
-   * committed them.
-   */
+  /** Checks a leader's new commit index before `ready()` can change the configuration that committed it. */
   beforeReady(cluster: TestCluster, id: string): void {
     const { raft } = cluster.member(id);
     const { role, term, committed, configuration } = raft.status();
@@ -69,7 +66,7 @@ export class SafetyChecker {
     const known = this.#commits.get(`${id}@${term}`);
     this.#commits.set(`${id}@${term}`, committed);
     if (known === undefined || committed <= known) return;
-    // A later leader seldom undoes an entry, but a commit without a quorum shows at once.
+    // Check the quorum directly, because a later leader rarely exposes a premature commit.
     equal(raft.termAt(committed), term, `${id} commits an older term's entry by counting (§5.4.2)`);
     for (const half of [configuration.voters, configuration.outgoing]) {
       const holders = half.filter((voter) => {
@@ -106,7 +103,7 @@ export class SafetyChecker {
 /** Log Matching (§5.3): equal index and term mean equal entries, on every disk and at any time. */
 class LogMatching {
   readonly #known = new Map<string, string>();
-  /** Entries that were looked at: disks share them. */
+  /** The entries that were already checked. Test disks share entry objects. */
   readonly #seen = new WeakSet<Entry>();
 
   check(cluster: TestCluster): void {
@@ -127,16 +124,16 @@ class LogMatching {
 /** The parameters of a random run. */
 export interface Exploration {
   readonly seed: number;
-  /** Voters at the start. */
+  /** The initial number of voters. */
   readonly initial: number;
-  /** Members that can be added; with any, members change all the time. */
+  /** The number of members that can be added. If it is above 0, the run changes the membership at random. */
   readonly joiners?: number;
   readonly without?: RaftRule;
 }
 
 /**
- * One run of cores alone: random ticks, deliveries, losses, duplicates, restarts, compactions, changes of members; then
- * quiet, and all must agree. Throws what is wrong.
+ * Fuzzes the Raft core with random ticks, message loss and duplication, restarts, compactions and membership changes.
+ * It then stops the faults and checks that all members agree. Throws on a violation.
  */
 export function explore(
   { seed, initial, joiners = 0, without }: Exploration,
@@ -162,7 +159,7 @@ export function explore(
     ...(without === undefined ? {} : { without }),
   });
   const rates = { drop: random.int(30), duplicate: random.int(10), restart: random.int(3), compact: random.int(6) };
-  // A member that is busy takes messages in and acts on them later: in some runs, all the time.
+  // In some runs, members are often "busy": they receive messages but defer calling `ready()`.
   const busyShare = random.int(3) === 0 ? random.int(60) : 0;
   const busy = () => random.int(100) < busyShare;
   const acknowledged: string[] = [];
@@ -180,9 +177,9 @@ export function explore(
     else if (draw < 66 + rates.restart) {
       cluster.restart(id);
       restarted.add(id);
-      if (random.int(2) === 0) cluster.member(id).raft.campaign(); // before it has applied what it knows to be committed
+      if (random.int(2) === 0) cluster.member(id).raft.campaign(); // Campaign before applying the committed entries.
     } else if (draw < 70 + rates.compact) {
-      cluster.process(id); // a snapshot is of what is applied
+      cluster.process(id); // A snapshot covers only applied entries.
       cluster.compact(id, random.int(3));
     } else if (draw < 82 && joiners > 0 && raft.status().role === "leader") {
       const kinds = ["addVoter", "addLearner", "remove"] as const;

@@ -8,12 +8,12 @@ import { majorityQuorum, type Quorum } from "./quorum.ts";
 import { Raft } from "./raft.ts";
 import type { RaftRule, RaftStatus } from "./types.ts";
 
-/** For tests: what a member's disk holds. */
+/** The content of a test member's disk. */
 interface TestDisk {
   hardState: HardState;
   snapshot: SnapshotPoint;
   snapshotData: string[];
-  /** At the snapshot; at index 0 the one the member was first started with. */
+  /** The configuration at the snapshot, or the initial one if there is no snapshot. */
   configuration: Configuration;
   entries: Entry[];
 }
@@ -27,7 +27,7 @@ interface TestMember {
   readonly reads: string[];
 }
 
-/** Far more than any exchange takes. */
+/** The round limit for detecting an endless message exchange. */
 const roundsMax = 1000;
 
 export interface TestClusterOptions {
@@ -40,7 +40,7 @@ export interface TestClusterOptions {
   readonly quorum?: Quorum;
   readonly limits?: Partial<RaftLimits>;
   readonly without?: RaftRule;
-  /** Called before each `ready()` and with what it gave: between the two the core hands out and adopts what it committed. */
+  /** Hooks that run before and after each `ready()`, which is where the core adopts committed configurations. */
   readonly watch?: CoreWatch;
 }
 
@@ -49,7 +49,7 @@ export interface CoreWatch {
   after(id: MemberId, ready: Ready, before: RaftStatus): void;
 }
 
-/** Several cores and the messages between them, moved by hand. Everything that happens is noted in `trace`. */
+/** A cluster of Raft cores whose messages the test delivers manually. Every event is recorded in `trace`. */
 export class TestCluster {
   readonly members = new Map<MemberId, TestMember>();
   network: Message[] = [];
@@ -90,12 +90,12 @@ export class TestCluster {
     return must(this.members.get(id), `no member ${id}`);
   }
 
-  /** The process dies and starts again from its disk; what it had not handed out is gone. */
+  /** Restarts a member from its disk, which loses its unsaved state. */
   restart(id: MemberId): void {
     this.members.set(id, this.#start(id, this.member(id).disk));
   }
 
-  /** Does what `ready()` asks until it asks for nothing. @return whether it asked for anything */
+  /** Processes `ready()` until it is empty. Returns whether there was any work. */
   process(id: MemberId): boolean {
     const member = this.member(id);
     for (let round = 0;; round++) {
@@ -153,8 +153,8 @@ export class TestCluster {
   }
 
   /**
-   * Delivers what is on the wire now and `wanted`; answers stay on the wire.
-   * @param busy a member for which this holds takes in what it is sent and does nothing about it yet
+   * Delivers the in-flight messages that match `wanted`. Responses are queued but not delivered.
+   * @param busy selects members that receive their messages but do not process `ready()` yet
    */
   deliver(wanted: (message: Message) => boolean, busy: (id: MemberId) => boolean = () => false): void {
     const batch = this.network.filter(wanted);
@@ -167,7 +167,7 @@ export class TestCluster {
     for (const id of new Set(batch.flatMap((message) => [message.to, message.from]))) if (!busy(id)) this.process(id);
   }
 
-  /** A transport notices a snapshot that did not arrive, and says so. */
+  /** Drops matching messages and returns their count. Like a real transport, it reports a dropped snapshot. */
   drop(wanted: (message: Message) => boolean): number {
     const before = this.network.length;
     for (const message of this.network) {
@@ -179,7 +179,7 @@ export class TestCluster {
     return before - this.network.length;
   }
 
-  /** Delivers among `ids` until nothing moves; messages to others stay. */
+  /** Delivers messages among `ids` until none are left. Messages to other members stay queued. */
   stabilize(ids: readonly MemberId[] = [...this.members.keys()]): void {
     const inside = (message: Message) => ids.includes(message.from) && ids.includes(message.to);
     for (const id of ids) this.process(id);
@@ -189,7 +189,7 @@ export class TestCluster {
     }
   }
 
-  /** A snapshot of what `id` has applied goes to its disk, and the log before it is forgotten. */
+  /** Snapshots the entries that `id` has applied, and compacts its log. */
   compact(id: MemberId, retain: number): void {
     const member = this.member(id);
     const index = member.appliedIndex;
@@ -217,7 +217,9 @@ function entryText(entry: Entry): string {
   }
 }
 
-/** `{1 2 3}`; in a joint change `{3 4}&{1 2}`; learners behind `~`, those to be behind `~~`. */
+/**
+ * Formats voters as `{1 2 3}`, a joint configuration as `{3 4}&{1 2}`, learners after `~` and future ones after `~~`.
+ */
 export function formatConfiguration(configuration: Configuration): string {
   const { voters, outgoing, learners, learnersNext } = configuration;
   const old = isJoint(configuration) ? `&{${outgoing.join(" ")}}` : "";

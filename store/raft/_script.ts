@@ -5,8 +5,8 @@ import type { ConfigurationChange } from "./configuration.ts";
 import type { MemberId, Message } from "./messages.ts";
 
 /**
- * Runs a data-driven test: blocks of commands, `----`, and the trace they give; blocks are parted by an empty line and
- * lines that begin with `#` are comments. Answers the text with every trace replaced by what really happened.
+ * Runs a data-driven test script. Each block has commands, `----` and the expected trace; blank lines separate blocks,
+ * and `#` starts a comment. Returns the script with the actual traces filled in.
  */
 export function runScript(text: string): string {
   const state: ScriptState = { cluster: null };
@@ -137,7 +137,7 @@ function parseChange(text: string): ConfigurationChange {
   return { kind, id: text.slice(1) };
 }
 
-/** `1->2`, `*->2`, `1->*`, with an optional message kind behind; nothing means everything. */
+/** Parses a message filter: `1->2`, `*->2` or `1->*`, optionally followed by a kind. No arguments match everything. */
 function matcher(args: readonly string[]): (message: Message) => boolean {
   const [link = "*->*", kind] = args;
   const [from, to] = link.split("->");

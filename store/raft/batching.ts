@@ -4,8 +4,8 @@ import type { Progress } from "./progress.ts";
 import { outcome, type RaftState } from "./state.ts";
 
 /**
- * A follower that the quorum does not need gets one append a tick, so that it wakes and syncs once for many entries. It
- * gets them at once again when a member of the quorum falls behind (docs/adr/0020).
+ * Batches appends to followers that the quorum does not need, to one per tick, so that they fsync less often. Batching
+ * stops when a quorum member falls behind (docs/adr/0020).
  */
 
 /** The followers whose new entries wait for the next tick. */

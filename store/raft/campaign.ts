@@ -8,20 +8,20 @@ import { addProgress, sendHeartbeats } from "./replication.ts";
 import { becomeFollower, drawJitter, reset } from "./roles.ts";
 import { followsRule, hearsLeader, outcome, type RaftState } from "./state.ts";
 
-/** Standing for election (paper §5.2): pre-vote, vote, and the first steps of whoever wins. */
+/** Leader election (paper §5.2): the pre-vote, the vote and the winner's first steps. */
 
-/** Voters only, and nobody that has not yet adopted what it knows to be committed. */
+/** Whether this member may campaign: it must be a voter, with no committed configuration left to apply. */
 export function mayCampaign(state: RaftState): boolean {
   const { configuration, config, log } = state;
   if (!isVoter(configuration, config.id) || log.pendingSnapshot !== null) return false;
   return log.unappliedConfiguration() === null || !followsRule(state, "applyBeforeCampaign");
 }
 
-/** Starts with a pre-vote: no term changes before a quorum agrees that the leader is gone. */
+/** Starts a pre-vote, so that the term does not change until a quorum agrees that the leader is gone. */
 export function campaign(state: RaftState): void {
   if (state.role === "leader") return;
   if (!mayCampaign(state)) {
-    if (!hearsLeader(state)) state.leader = null; // and grant the votes of those who may
+    if (!hearsLeader(state)) state.leader = null; // Forget the leader, so that other candidates get our vote.
     return;
   }
   state.earlyCampaigns = Math.max(0, state.earlyCampaigns - 1);
@@ -45,10 +45,10 @@ function startVoting(state: RaftState, kind: "preVote" | "vote", term: Term, tra
   for (const to of state.peers) {
     if (!isVoter(state.configuration, to)) continue;
     const { lastIndex, lastTerm } = state.log;
-    // With the next save: what it says of the log must be true after a crash, since votes may be given for it.
+    // Sent after the next save, because the log position that it advertises must survive a crash.
     state.promises.push({ kind, from: state.config.id, to, term, lastIndex, lastTerm, transfer });
   }
-  if (kind === "preVote") countVote(state, state.config.id, true); // the other kind counts once it is durable
+  if (kind === "preVote") countVote(state, state.config.id, true); // A real self-vote counts only once it is durable.
 }
 
 export function stepVoteResponse(state: RaftState, message: VoteResponse): void {
@@ -58,7 +58,7 @@ export function stepVoteResponse(state: RaftState, message: VoteResponse): void 
 }
 
 export function countVote(state: RaftState, from: MemberId, granted: boolean): void {
-  if (!state.votes.get(from)) state.votes.set(from, granted); // a pre-vote's refusal may be taken back
+  if (!state.votes.get(from)) state.votes.set(from, granted); // A rejected pre-vote may later be granted.
   const result = outcome(state, (voter) => state.votes.get(voter));
   if (result === "lost") becomeFollower(state, state.term, null);
   if (result !== "won") return;
@@ -75,12 +75,12 @@ function becomeLeader(state: RaftState): void {
   state.leader = state.config.id;
   for (const peer of state.peers) addProgress(state, peer);
   for (const peer of granted) state.progress.get(peer)?.presumeEqual();
-  state.pendingChange = log.lastIndex; // what older leaders left may hold a change
+  state.pendingChange = log.lastIndex; // Entries from earlier terms may include a configuration change.
   for (let index = log.committed + 1; index <= log.lastIndex; index++) {
     const entry = must(log.entry(index), "uncommitted entries are in memory");
     state.uncommittedBytes += entry.data.length;
     if (entry.kind === "config") state.leaving = !votesIn(state, entry);
   }
-  append(state, "noop", emptyBytes); // entries of older terms commit with it (paper §5.4.2, §8)
-  sendHeartbeats(state); // beside the first appends: it ends other campaigns even if those are large
+  append(state, "noop", emptyBytes); // Committing it also commits the entries of earlier terms (paper §5.4.2, §8).
+  sendHeartbeats(state); // Heartbeats stop other campaigns even while large appends are still in transit.
 }

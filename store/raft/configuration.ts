@@ -6,7 +6,7 @@ export type ConfigurationChange = {
   readonly id: MemberId;
 };
 
-/** A member that joins knows nobody: it gets the configuration from the log or a snapshot. */
+/** The empty configuration of a joining member, which gets the real one from the log or a snapshot. */
 export const noConfiguration: Configuration = { voters: [], outgoing: [], learners: [], learnersNext: [] };
 
 export function votersOnly(voters: readonly MemberId[]): Configuration {
@@ -21,14 +21,14 @@ export function isVoter({ voters, outgoing }: Configuration, id: MemberId): bool
   return voters.includes(id) || outgoing.includes(id);
 }
 
-/** Everyone who gets the log, each once. */
+/** Returns all voters and learners, without duplicates. */
 export function membersOf({ voters, outgoing, learners, learnersNext }: Configuration): MemberId[] {
   return [...new Set([...voters, ...outgoing, ...learners, ...learnersNext])];
 }
 
 /**
- * The configuration after `changes`: a joint one when more than one voter differs, since majorities before and after
- * would not have to meet (§4.1). Null: they leave no voter, or one change is still under way.
+ * Returns the configuration after `changes`. It is joint if more than one voter changes, because the old and new
+ * majorities might not overlap (§4.1). Returns null if no voter would remain or `before` is joint.
  */
 export function afterChanges(before: Configuration, changes: readonly ConfigurationChange[]): Configuration | null {
   if (isJoint(before)) return null;
@@ -65,8 +65,8 @@ export function afterLeaving({ voters, learners, learnersNext }: Configuration):
 }
 
 /**
- * Encodes an entry of kind `config`. It holds the whole configuration and not a step, so that a member needs none of
- * the entries before. The core carries the proposer's `context` without looking at it.
+ * Encodes a `config` entry. It holds the whole configuration rather than a delta, so it does not depend on earlier
+ * entries. `context` is opaque to the core.
  */
 export function encodeConfiguration(configuration: Configuration, context: Uint8Array): Uint8Array<ArrayBuffer> {
   const writer = new ByteWriter();

@@ -4,11 +4,11 @@ import type { MemberId } from "./messages.ts";
 import { isQuorum, type RaftState } from "./state.ts";
 import { reconsiderPreVote } from "./voting.ts";
 
-/** Connections that begin and end tell of members' lives sooner than silence does (docs/adr/0021). */
+/** Uses connection events to detect started and failed members sooner than timeouts would (docs/adr/0021). */
 
 /**
- * `member` can be talked to. In a cluster that has just started the first of the voters asks for votes as soon as it
- * reaches a quorum; should it not be there, the others do a little later, as ever.
+ * Called when a connection to `member` opens. In a newly started cluster, the voter with the lowest ID campaigns as
+ * soon as it reaches a quorum. If it is down, the others campaign after their timeouts.
  */
 export function peerConnected(state: RaftState, member: MemberId): void {
   const { id } = state.config;
@@ -19,10 +19,9 @@ export function peerConnected(state: RaftState, member: MemberId): void {
 }
 
 /**
- * The connection to `member` ended. When it was the leader, its process is probably dead: the lease it had with us
- * is over (we grant pre-votes), and we ask for pre-votes ourselves, one member at once and the others a little
- * later, in an order that changes with the term. A member that still hears the leader refuses them; should it find a
- * moment later that the leader is gone, it takes the refusal back.
+ * Called when the connection to `member` ends. If it was the leader, it has probably died, so this member ends the
+ * leader's lease and campaigns. The followers start staggered, in an order that rotates with the term. One that still
+ * hears the leader rejects the pre-vote, but grants it if it loses the leader shortly afterwards.
  */
 export function peerConnectionLost(state: RaftState, member: MemberId): void {
   dropped(state, member);
@@ -30,7 +29,7 @@ export function peerConnectionLost(state: RaftState, member: MemberId): void {
   state.leader = null;
   state.lostLeader = true;
   reconsiderPreVote(state);
-  // It had less than we have, so we ask ourselves; or it has our vote by now.
+  // Reconsidering may already have started our own campaign or granted our vote.
   if (state.role !== "follower" || !state.lostLeader) return;
   if (!mayCampaign(state)) return;
   const voters = [...new Set([...state.configuration.voters, ...state.configuration.outgoing])];
@@ -40,7 +39,7 @@ export function peerConnectionLost(state: RaftState, member: MemberId): void {
   state.soonTicks = state.electionTimer.silentTicks + place * lostLeaderStaggerTicks;
 }
 
-/** Messages to `member` were dropped. */
+/** Called when messages to `member` were dropped. */
 export function dropped(state: RaftState, member: MemberId): void {
   state.progress.get(member)?.unreachable();
 }

@@ -1,21 +1,21 @@
 import { electionTimeoutCeiling, electionTimeoutGaps, silenceWindowTicks } from "./limits.ts";
 
 /**
- * An adaptive election timeout. It is the configured minimum, or longer if the peer has recently come back after a
- * longer silence, so that an overloaded machine holds no needless elections. It counts ticks of this member's event
- * loop, so a stall of this member is not held against the peer.
+ * An adaptive election timeout. It grows beyond the configured minimum after the peer recovers from a long silence, so
+ * that an overloaded machine holds no needless elections. It counts this member's ticks, so a local stall does not time
+ * out the peer.
  */
 export class ElectionTimer {
   readonly #floor: number;
   #silentTicks = 0;
-  /** Ticks since the peer's last message, regardless of restarts. */
+  /** Ticks since the peer's last message. Unlike `#silentTicks`, `restart` does not reset it. */
   #unheardTicks = 0;
-  /** The longest silences that ended in this window and in the one before. */
+  /** The longest completed silence in the current window, and in the previous one. */
   #longest = 0;
   #longestBefore = 0;
   #windowTicks = 0;
 
-  /** @param floor ticks */
+  /** @param floor the minimum timeout, in ticks */
   constructor(floor: number) {
     this.#floor = floor;
   }
@@ -45,7 +45,7 @@ export class ElectionTimer {
     this.age(1);
   }
 
-  /** Time passes for what was learned, and for nothing else. */
+  /** Ages the record of past silences, without counting the ticks as silence. */
   age(ticks: number): void {
     this.#windowTicks += ticks;
     if (this.#windowTicks < silenceWindowTicks) return;
@@ -54,7 +54,7 @@ export class ElectionTimer {
     this.#longest = 0;
   }
 
-  /** Somebody else has waited for the peer for so many ticks. */
+  /** Raises the current silence to `ticks`, the time that a client has already waited for the peer. */
   overdue(ticks: number): void {
     this.#silentTicks = Math.max(this.#silentTicks, ticks);
     this.#unheardTicks = Math.max(this.#unheardTicks, ticks);
@@ -71,7 +71,7 @@ export class ElectionTimer {
     this.#unheardTicks = 0;
   }
 
-  /** Starts the wait again. If the peer is heard after all, its whole silence raises the timeout. */
+  /** Restarts the timeout. If the peer does respond later, its whole silence still counts toward the adaptation. */
   restart(): void {
     this.#silentTicks = 0;
   }

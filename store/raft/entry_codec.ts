@@ -1,17 +1,17 @@
 import { ByteReader, ByteWriter } from "../../base/binary.ts";
 import type { Entry } from "./messages.ts";
 
-/** The place in this list is the code on disk and on the wire. Append only. */
+/** An entry kind's index in this list is its code on disk and on the wire, so only append to it. */
 const entryKinds = ["noop", "command", "config"] as const;
 
-/** An upper bound of what {@linkcode writeEntries} writes: growing a writer copies what is in it. */
+/** Returns an upper bound on the output of {@linkcode writeEntries}, for preallocating the writer. */
 export function entriesBytes(entries: readonly Entry[]): number {
   let bytes = 12;
   for (const entry of entries) bytes += 13 + entry.data.length;
   return bytes;
 }
 
-/** Contiguous entries: the first index once, then term, kind and data of each. */
+/** Encodes contiguous entries: the first index and the count, then each entry's term, kind and data. */
 export function writeEntries(writer: ByteWriter, entries: readonly Entry[]): void {
   writer.f64(entries[0]?.index ?? 0);
   writer.u32(entries.length);

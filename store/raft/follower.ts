@@ -10,7 +10,7 @@ import type {
 import { becomeFollower } from "./roles.ts";
 import { envelope, type RaftState, setConfiguration } from "./state.ts";
 
-/** A follower and what its leader sends: entries, commits, heartbeats, a snapshot. */
+/** Handles an append, heartbeat, commit or snapshot message from the leader. */
 
 export function stepFromLeader(
   state: RaftState,
@@ -37,7 +37,7 @@ export function stepFromLeader(
   }
 }
 
-/** Paper figure 2, AppendEntries receiver, with the hint of §5.3 ("the protocol can be optimized"). */
+/** The AppendEntries receiver of paper figure 2, with the conflict hint of §5.3. */
 function stepAppend(state: RaftState, message: AppendMessage): void {
   const { log } = state;
   const prev = { index: message.prevIndex, term: message.prevTerm };
@@ -62,7 +62,8 @@ function stepSnapshot(state: RaftState, message: SnapshotMessage): void {
   if (message.content === null || message.point.index <= log.committed) {
     return accept(state, message.from, log.committed);
   }
-  if (log.matches(message.point)) log.commitTo(message.point.index); // we have it all, only not the news
+  // We already have the entries, and only lacked the commit.
+  if (log.matches(message.point)) log.commitTo(message.point.index);
   else {
     log.restore(message.point, message.content);
     setConfiguration(state, message.content.configuration);
@@ -80,8 +81,8 @@ export function answerHeartbeat(state: RaftState, to: MemberId, readSequence: nu
 }
 
 /**
- * Whether someone on this member waits for what is committed. If not, a leader spares it (and itself) a message a
- * commit: the next append or heartbeat brings the news (docs/adr/0020). At first, someone does.
+ * Sets whether this member needs prompt commit notifications (initially true). If not, the leader saves one message per
+ * commit by piggybacking the index on the next append or heartbeat (docs/adr/0020).
  */
 export function wantCommits(state: RaftState, wanted: boolean): void {
   if (wanted === state.wantsCommits) return;

@@ -3,9 +3,9 @@ import { committedIn } from "./quorum.ts";
 import { decidingConfiguration, followsRule, type RaftState } from "./state.ts";
 import type { ProposeResult } from "./types.ts";
 
-/** The leader's log: what it takes in, and how far it is committed. */
+/** Appends proposals to the leader's log, and advances its commit index. */
 
-/** Leader only. The entry is identified by (index, term): by Log Matching no other entry ever bears both. */
+/** Appends a command on the leader. By Log Matching, the returned (index, term) identifies the entry uniquely. */
 export function propose(state: RaftState, data: Uint8Array): ProposeResult {
   if (state.role !== "leader") return { ok: false, reason: "notLeader" };
   if (state.transferTarget !== null || state.leaving) return { ok: false, reason: "transferring" };

@@ -5,7 +5,7 @@ import { envelope, type RaftState } from "./state.ts";
 
 /** Leader transfer (thesis §3.10): the target campaigns as soon as it has every entry. */
 
-/** No effect unless leader. */
+/** Starts a transfer to `target`. It does nothing unless this member is the leader. */
 export function transferLeadership(state: RaftState, target: MemberId): void {
   const progress = state.progress.get(target);
   if (state.role !== "leader" || progress === undefined || !isVoter(state.configuration, target)) return;

@@ -1,6 +1,6 @@
 /** Bounds of the core. Relations are asserted in limits_test.ts. */
 export interface RaftLimits {
-  /** Appends sent to one member and not yet answered. 64 x 256 KiB keep a link of 0.1 s and 1 Gbit/s busy. */
+  /** Unacknowledged appends per member. 64 x 256 KiB saturate a 1 Gbit/s link with a 0.1 s round trip. */
   readonly maxInflightAppends: number;
   /** Command bytes in one append; one entry always fits, whatever its size. */
   readonly maxAppendBytes: number;
@@ -10,7 +10,7 @@ export interface RaftLimits {
   readonly maxUncommittedEntries: number;
   /** Reads waiting for a quorum; beyond it reads are refused. */
   readonly maxPendingReads: number;
-  /** Entries handed out by one `ready()`, so that applying a long backlog lets messages through in between. */
+  /** The most entries returned by one `ready()`, so that applying a backlog does not starve message handling. */
   readonly maxApplyEntries: number;
 }
 
@@ -24,32 +24,32 @@ export const raftLimits: RaftLimits = {
 };
 
 /**
- * Ticks between the pre-votes of members that lost the leader's connection at the same moment. Two: the first one's
- * pre-vote and vote have a round trip each before the next one starts.
+ * The ticks between the campaigns of members that lost the leader at the same moment. Two ticks give the first one a
+ * round trip each for its pre-vote and vote.
  */
 export const lostLeaderStaggerTicks = 2;
 
 /**
- * Campaigns that a member without any news of a leader begins early after its start. Few: on a network slower than the
- * short timeouts, votes that keep meeting each other must fall back to the long ones.
+ * How many campaigns use a short timeout after startup, before any leader is known. There are only a few, so that
+ * repeated split votes on a slow network fall back to the normal timeout.
  */
 export const earlyCampaigns = 3;
 
-/** A silence counts as one that will not end when it is this many times the longest that did. */
+/** The election timeout is this multiple of the longest silence from which the peer recently recovered. */
 export const electionTimeoutGaps = 3;
-/** Where a save takes so long, a silence this many times as long is nothing unusual: others wait for several in a row. */
+/** A silence of this many times a save's duration is expected, because a peer may wait for several saves in a row. */
 export const silencePerSave = 3;
-/** Ticks for which a save as long as an election timeout is remembered: what caused it comes again with the next snapshot. */
+/** How long a save that outlasted the election timeout is remembered, since the next snapshot may repeat it. */
 export const stalledDiskTicks = 4_800;
 /** The election timeout grows to at most this multiple of its minimum. */
 export const electionTimeoutCeiling = 8;
 /** How long a leader waits for its followers, in minimum election timeouts. */
 export const followerTimeoutFactor = 1.5;
-/** Ticks for which an ended silence is remembered at least; at most twice as many. */
+/** The length of the window for past silences. Each is remembered for one to two windows. */
 export const silenceWindowTicks = 400;
-/** Entries that wait for a tick on their way to a follower that the quorum does not need. More leave at once. */
+/** The most entries that are batched for a follower outside the quorum. A larger batch is sent immediately. */
 export const maxBatchedEntries = 32;
-/** A follower with more unanswered appends is not counted on for the next quorum. */
+/** A follower with more unacknowledged appends is not relied on for the next quorum. */
 export const maxPromptInflight = 1;
-/** Election timeouts after which a handover has failed. */
+/** A leader transfer is aborted after this many election timeouts. */
 export const leaderTransferElections = 3;

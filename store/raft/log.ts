@@ -4,14 +4,14 @@ import type { Overflow, OverflowRef } from "../../base/overflow.ts";
 import type { Entry, LogIndex, SnapshotContent, SnapshotPoint, Term } from "./messages.ts";
 
 export interface LogMemory {
-  /** Where the data of older entries go, once they were handed out and are on this member's disk. */
+  /** The spill storage for the data of older entries that are both applied and durable. */
   readonly overflow: Overflow;
-  /** Data of the newest entries that stay in memory, at least. */
+  /** The bytes of the newest entries that stay in memory. */
   readonly residentBytes: number;
 }
 
-/** An entry that hardly anybody will ask for: a follower that has fallen behind. */
-class OverflownEntry implements Entry {
+/** An old entry whose data was spilled to disk. Only a lagging follower is likely to need it. */
+class SpilledEntry implements Entry {
   readonly index: LogIndex;
   readonly term: Term;
   readonly kind: Entry["kind"];
@@ -28,12 +28,12 @@ class OverflownEntry implements Entry {
     return this.#place.length;
   }
 
-  /** Reads it back, each time. */
+  /** Reads the data from disk on every access. */
   get data(): Uint8Array {
     return this.#place.read();
   }
 
-  /** Read back once, for whoever looks at it more than once. */
+  /** Returns an in-memory copy, for callers that access the data repeatedly. */
   readBack(): Entry {
     const { index, term, kind, data } = this;
     return { index, term, kind, data };
@@ -48,10 +48,7 @@ const noEntries: readonly Entry[] = [];
 
 type PendingSnapshot = SnapshotContent & { readonly point: SnapshotPoint };
 
-/**
- * The log in memory: entries after a compaction point, and four marks on them.
- * Invariants: first - 1 <= handed <= committed <= last; stable <= last.
- */
+/** The Raft log after the compaction point. Invariants: first - 1 <= handed <= committed <= last; stable <= last. */
 export class RaftLog {
   /** `#entries[i].index === #base.index + 1 + i`. */
   #entries: Entry[];
@@ -60,26 +57,27 @@ export class RaftLog {
   #committed: LogIndex;
   /** Entries up to here are on this member's disk. */
   #stable: LogIndex;
-  /** Entries up to here were handed out to be applied. */
+  /** Entries up to here have been returned by `takeCommitted`. */
   #handed: LogIndex;
-  /** A snapshot that came from the leader and is not on disk yet; nothing is handed out before it is. */
+  /** A snapshot from the leader that is not on disk yet. No entries are applied until it is. */
   #pendingSnapshot: PendingSnapshot | null = null;
 
   readonly #memory: LogMemory | null;
-  /** Entries leave memory in the order in which they came. */
+  /** A pool suits entry data, because entries are freed in the order in which they were added. */
   readonly #pool = new BytePool();
-  /** Entries up to here are in the overflow, or would be if the disk had taken them. */
-  #settled: LogIndex;
-  /** Data of the entries behind. */
+  /** Entries up to here have been spilled to disk, except where the write failed. */
+  #spilledIndex: LogIndex;
+  /** The data size of the entries that have not been spilled. */
   #recentBytes = 0;
 
   /**
-   * @param base what the restored state machine covers @param entries contiguous, from `base.index + 1` on
-   * @param memory absent: all stays in it
+   * @param base the last entry that the restored state machine covers
+   * @param entries contiguous, starting at `base.index + 1`
+   * @param memory lets old entries spill to disk
    */
   constructor(base: SnapshotPoint, entries: readonly Entry[], committed: LogIndex, memory: LogMemory | null = null) {
     this.#memory = memory;
-    this.#settled = base.index;
+    this.#spilledIndex = base.index;
     for (const { data } of entries) this.#recentBytes += data.length;
     this.#base = base;
     this.#entries = [...entries];
@@ -116,7 +114,7 @@ export class RaftLog {
     return this.#entries[index - this.#base.index - 1];
   }
 
-  /** Null: compacted away, or beyond the end. */
+  /** Returns an entry's term, or null if it was compacted or is beyond the end. */
   termAt(index: LogIndex): Term | null {
     if (index === this.#base.index) return this.#base.term;
     return this.entry(index)?.term ?? null;
@@ -132,7 +130,7 @@ export class RaftLog {
     return other.lastIndex >= this.lastIndex;
   }
 
-  /** Entries from `from` on, at least one if there is one, then while their data stays within `maxBytes`. */
+  /** Returns the entries starting at `from`, up to `maxBytes` of data, but at least one if any exists. */
   slice(from: LogIndex, maxBytes: number): Entry[] {
     const start = from - this.#base.index - 1;
     invariant(start >= 0, "entries to send were not compacted");
@@ -140,21 +138,21 @@ export class RaftLog {
     let end = start;
     for (; end < this.#entries.length; end++) {
       const entry = this.#entries[end] as Entry;
-      bytes += entry instanceof OverflownEntry ? entry.bytes : entry.data.length;
+      bytes += entry instanceof SpilledEntry ? entry.bytes : entry.data.length;
       if (end > start && bytes > maxBytes) break;
     }
     const taken = this.#entries.slice(start, end);
-    if (from > this.#settled) return taken;
-    return taken.map((entry) => entry instanceof OverflownEntry ? entry.readBack() : entry);
+    if (from > this.#spilledIndex) return taken;
+    return taken.map((entry) => entry instanceof SpilledEntry ? entry.readBack() : entry);
   }
 
-  /** Leader only (Leader Append-Only, paper figure 3). The bytes are kept as they are. */
+  /** Appends an entry without copying its data. Leader only (Leader Append-Only, paper figure 3). */
   append(entry: Entry): void {
     invariant(entry.index === this.lastIndex + 1, "a leader appends at the end");
     this.#push(entry);
   }
 
-  /** Copies the entry's bytes, which come in a frame with many others and outlive it. */
+  /** Appends a copy, so that the entry does not keep its whole network frame alive. */
   #pushCopy({ index, term, kind, data }: Entry): void {
     this.#push({ index, term, kind, data: this.#pool.copy(data) });
   }
@@ -164,24 +162,23 @@ export class RaftLog {
     this.#recentBytes += entry.data.length;
   }
 
-  /** Moves the entries that nobody is expected to read again out of memory. */
-  #settle(): void {
+  /** Spills the oldest applied and durable entries to disk, until the rest fit in memory. */
+  #spillOldEntries(): void {
     if (this.#memory === null) return;
     const { overflow, residentBytes } = this.#memory;
     const end = Math.min(this.#handed, this.#stable);
-    while (this.#recentBytes > residentBytes && this.#settled < end) {
-      const at = ++this.#settled - this.#base.index - 1;
+    while (this.#recentBytes > residentBytes && this.#spilledIndex < end) {
+      const at = ++this.#spilledIndex - this.#base.index - 1;
       const entry = this.#entries[at] as Entry;
       this.#recentBytes -= entry.data.length;
       const place = entry.data.length === 0 ? null : overflow.put(entry.data);
-      if (place !== null) this.#entries[at] = new OverflownEntry(entry, place);
+      if (place !== null) this.#entries[at] = new SpilledEntry(entry, place);
     }
   }
 
   /**
-   * Follower: takes over `entries` behind `prev`, replacing only what conflicts (paper §5.3, figure 2: "if an existing
-   * entry conflicts with a new one, delete it and all that follow").
-   * @return the last index that now surely equals the leader's log
+   * Appends the leader's `entries` after `prev`. A conflicting entry is deleted with all that follow (paper §5.3).
+   * @return the last index that is known to match the leader's log
    */
   merge(prev: SnapshotPoint, entries: readonly Entry[]): LogIndex {
     invariant(this.matches(prev), "log matching was checked");
@@ -203,7 +200,9 @@ export class RaftLog {
     this.#stable = Math.min(this.#stable, index - 1);
   }
 
-  /** The last index <= `from` whose term is <= `term`, or the compaction point: where two logs may still agree. */
+  /**
+   * Returns the last position <= `from` with a term <= `term`, or the compaction point: where two logs may still match.
+   */
   lastIndexWithin(term: Term, from: LogIndex): SnapshotPoint {
     let index = Math.min(from, this.lastIndex);
     while (index > this.#base.index && (this.termAt(index) ?? 0) > term) index--;
@@ -219,23 +218,22 @@ export class RaftLog {
   }
 
   /**
-   * Entries that are committed and were not handed out yet. They may not be durable *here*: a quorum of others has them,
-   * so a crash that takes them from this disk takes nothing from the cluster, and what was applied dies with the process
-   * (thesis §10.2.1). So nobody waits for the slowest of the disks.
+   * Returns the next committed entries to apply. They need not be durable locally, because a quorum has them and
+   * applied state is lost in a crash anyway (thesis §10.2.1). So the slowest disk delays nothing.
    */
   takeCommitted(maxEntries: number): readonly Entry[] {
     if (this.#pendingSnapshot !== null) return noEntries;
     const end = Math.min(this.#committed, this.#handed + maxEntries);
     if (end <= this.#handed) return noEntries;
     const taken = this.#entries.slice(this.#handed - this.#base.index, end - this.#base.index);
-    this.#settle(); // what was handed out before
+    this.#spillOldEntries(); // Only entries returned by earlier calls are spilled.
     this.#handed = end;
     return taken;
   }
 
   /**
-   * The first change of configuration that is committed and not handed out, or null. Whoever has one must not campaign:
-   * with a configuration two steps old it could win without meeting a voter of the newest (etcd-io/raft #469).
+   * Returns the index of the first committed but unapplied configuration change, or null. A member with one must not
+   * campaign, because a stale configuration's quorum might not overlap the newest (etcd-io/raft #469).
    */
   unappliedConfiguration(): LogIndex | null {
     for (let index = this.#handed + 1; index <= this.#committed; index++) {
@@ -248,7 +246,7 @@ export class RaftLog {
     return this.#entries.slice(this.#stable - this.#base.index);
   }
 
-  /** `saved` reached the disk; entries that were replaced meanwhile do not count. */
+  /** Marks `saved` as durable, except for entries that were overwritten in the meantime. */
   markStable(saved: readonly Entry[]): void {
     for (let i = saved.length - 1; i >= 0; i--) {
       const entry = saved[i] as Entry;
@@ -262,10 +260,10 @@ export class RaftLog {
   /** The leader's snapshot replaces the whole log (paper §7). */
   restore(point: SnapshotPoint, content: SnapshotContent): void {
     invariant(point.index > this.#committed, "a snapshot never takes committed entries back");
-    for (const entry of this.#entries) if (entry instanceof OverflownEntry) entry.release();
+    for (const entry of this.#entries) if (entry instanceof SpilledEntry) entry.release();
     this.#base = point;
     this.#entries = [];
-    this.#settled = point.index;
+    this.#spilledIndex = point.index;
     this.#recentBytes = 0;
     this.#committed = point.index;
     this.#stable = point.index;
@@ -284,14 +282,14 @@ export class RaftLog {
     invariant(index <= this.#handed && index <= this.#stable && term !== null, "only applied entries are compacted");
     for (let i = this.#base.index + 1; i <= index; i++) {
       const entry = this.entry(i);
-      if (entry instanceof OverflownEntry) entry.release();
-      else if (i > this.#settled) this.#recentBytes -= entry?.data.length ?? 0;
+      if (entry instanceof SpilledEntry) entry.release();
+      else if (i > this.#spilledIndex) this.#recentBytes -= entry?.data.length ?? 0;
     }
     this.#entries = this.#entries.slice(index - this.#base.index);
     this.#base = { index, term };
-    this.#settled = Math.max(this.#settled, index);
+    this.#spilledIndex = Math.max(this.#spilledIndex, index);
   }
 }
 
-/** The leader counts on entries that this member acknowledged and no longer has. */
+/** Thrown when this member no longer has entries that it acknowledged to the leader. */
 export class LostLogError extends BugError {}

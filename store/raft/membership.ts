@@ -16,12 +16,12 @@ import { becomeFollower } from "./roles.ts";
 import { followsRule, ownTermCommitted, type RaftState, setConfiguration } from "./state.ts";
 import type { ProposeChangeResult } from "./types.ts";
 
-/** Changes of members (thesis §4): a whole configuration in an entry, in force once it is committed and handed out. */
+/** Membership changes (thesis §4). An entry holds a whole configuration, which takes effect when it is applied. */
 
 /**
- * Leader only: proposes the configuration after `changes` (none: `context` alone travels). One change at a time, and
- * only once an entry of this term is committed: before, a configuration that an older leader left behind could still
- * be about to be committed elsewhere (Ongaro, raft-dev 2015). A joint configuration is left by itself.
+ * Proposes the configuration after `changes`, which may be empty to replicate only `context`. Leader only, one change
+ * at a time. An entry of this term must be committed first, or an earlier leader's configuration could still be
+ * committed elsewhere (Ongaro, raft-dev 2015). A joint configuration is left automatically.
  */
 export function proposeChange(
   state: RaftState,
@@ -49,12 +49,12 @@ function appendConfiguration(state: RaftState, next: Configuration, context: Uin
   return state.pendingChange;
 }
 
-/** Whether this member would still vote. */
+/** Whether this member is a voter in the configuration of the entry `change`. */
 export function votesIn(state: RaftState, change: Entry): boolean {
   return isVoter(decodeConfiguration(change.data).configuration, state.config.id);
 }
 
-/** `next` is committed: from now on it decides. */
+/** Switches to the committed configuration `next`. */
 export function adopt(state: RaftState, next: Configuration): void {
   const { id } = state.config;
   const leaving = state.peers.filter((peer) => !membersOf(next).includes(peer));
@@ -62,7 +62,8 @@ export function adopt(state: RaftState, next: Configuration): void {
   if (state.role !== "leader") return;
   for (const peer of leaving) {
     const progress = state.progress.get(peer);
-    if (progress !== undefined) sendCommit(state, peer, progress); // that it is committed: nobody will tell it later
+    // This is the last chance to tell it that its removal is committed.
+    if (progress !== undefined) sendCommit(state, peer, progress);
     state.progress.delete(peer);
     if (state.transferTarget === peer) state.transferTarget = null;
   }
@@ -71,10 +72,10 @@ export function adopt(state: RaftState, next: Configuration): void {
     for (const [peer, progress] of state.progress) sendCommit(state, peer, progress);
     return becomeFollower(state, state.term, null);
   }
-  commitByCounting(state); // fewer may be enough now
+  commitByCounting(state); // The quorum may have shrunk.
 }
 
-/** The leader completes a joint configuration that is in force (thesis §4.3). */
+/** Proposes leaving an applied joint configuration. Leader only (thesis §4.3). */
 export function leaveJointIfDue(state: RaftState): void {
   const { configuration, pendingChange, log } = state;
   if (!isJoint(configuration) || pendingChange > log.handed || !ownTermCommitted(state)) return;

@@ -10,14 +10,14 @@ export interface Entry {
   readonly index: LogIndex;
   readonly term: Term;
   /**
-   * `noop` opens a leader's term (paper §8, §5.4.2). `config` carries a whole configuration, in force once it is
-   * committed and handed out. The state machine sees only commands.
+   * `noop` opens a leader's term (paper §8, §5.4.2). `config` holds a whole configuration, which takes effect when it
+   * is applied. The state machine sees only commands.
    */
   readonly kind: "noop" | "command" | "config";
   readonly data: Uint8Array;
 }
 
-/** Paper figure 2, "persistent state". `commit` is a hint that spares a restart some waiting; losing it is harmless. */
+/** The persistent state of paper figure 2. `commit` only speeds up a restart, so losing it is harmless. */
 export interface HardState {
   readonly term: Term;
   readonly vote: MemberId | null;
@@ -44,7 +44,7 @@ export interface VoteMessage extends Envelope {
   readonly transfer: boolean;
 }
 
-/** A granted pre-vote carries the asked term; a refusal the sender's own. */
+/** A granted pre-vote carries the requested term, and a rejection carries the sender's own. */
 export interface VoteResponse extends Envelope {
   readonly kind: "preVoteAnswer" | "voteAnswer";
   readonly granted: boolean;
@@ -58,13 +58,13 @@ export interface AppendMessage extends Envelope {
   readonly commit: LogIndex;
 }
 
-/** `match`: everything up to it equals the leader's log and is durable. */
+/** The follower's log is durable and equals the leader's up to `match`. */
 export interface AppendAccepted extends Envelope {
   readonly kind: "appendAccepted";
   readonly match: LogIndex;
 }
 
-/** `prevIndex` is the refused message's; the hint is the last place where sender and leader may still agree (§5.3). */
+/** `prevIndex` is that of the rejected append. The hint is the last position where the logs may still match (§5.3). */
 export interface AppendRefused extends Envelope {
   readonly kind: "appendRefused";
   readonly prevIndex: LogIndex;
@@ -79,7 +79,7 @@ export interface HeartbeatMessage extends Envelope {
   readonly readSequence: number;
 }
 
-/** News for a follower that wants it, in place of an empty append: nobody answers it. `commit` <= what the follower has. */
+/** Notifies a follower of a commit, without a response. `commit` never exceeds the follower's match index. */
 export interface CommitMessage extends Envelope {
   readonly kind: "commit";
   readonly commit: LogIndex;
@@ -88,24 +88,24 @@ export interface CommitMessage extends Envelope {
 export interface HeartbeatResponse extends Envelope {
   readonly kind: "heartbeatAnswer";
   readonly readSequence: number;
-  /** Someone waits there for what is committed; otherwise the news may wait for the next append or heartbeat. */
+  /** Whether the follower needs commits promptly, rather than with the next append or heartbeat. */
   readonly wantsCommits: boolean;
 }
 
-/** A state machine's state, and who belonged to the cluster at that point. */
+/** A snapshot's state machine data, and the configuration at that point. */
 export interface SnapshotContent {
   readonly data: Uint8Array;
   readonly configuration: Configuration;
 }
 
-/** Leaves the core without `content` (the transport loads it from disk) and enters it with. */
+/** An outgoing message has no `content`, which the transport loads from disk. An incoming one has it. */
 export interface SnapshotMessage extends Envelope {
   readonly kind: "snapshot";
   readonly point: SnapshotPoint;
   readonly content: SnapshotContent | null;
 }
 
-/** A follower's read, for the leader to confirm. `context` is the follower's own number. */
+/** Asks the leader for a read index. `context` is the follower's ID for the read. */
 export interface ReadIndexMessage extends Envelope {
   readonly kind: "readIndex";
   readonly context: number;
@@ -117,7 +117,7 @@ export interface ReadIndexResponse extends Envelope {
   readonly index: LogIndex;
 }
 
-/** Campaign at once: the leader hands over (thesis §3.10). */
+/** Tells the target of a leader transfer to campaign immediately (thesis §3.10). */
 export interface TimeoutNowMessage extends Envelope {
   readonly kind: "timeoutNow";
 }
@@ -142,29 +142,26 @@ export interface ReadState {
   readonly index: LogIndex;
 }
 
-/**
- * The state that must become durable, all or nothing, before `messages` leave. The next save comes only after
- * {@linkcode Raft.advance}.
- */
+/** State to persist atomically before `messages` are sent. The next save follows {@linkcode Raft.advance}. */
 export interface Save {
-  /** Null: as last saved. */
+  /** Null if it is unchanged. */
   readonly hardState: HardState | null;
-  /** A snapshot from the leader: write it, restore the state machine from it; `entries` follow it. */
+  /** A snapshot from the leader, to persist and restore the state machine from. `entries` follow it. */
   readonly snapshot: (SnapshotContent & { readonly point: SnapshotPoint }) | null;
-  /** The first one's index may be lower than the last one saved: what was there is replaced. */
+  /** Entries to append. If they overlap entries that were already saved, they replace them. */
   readonly entries: readonly Entry[];
-  /** Votes, acknowledgements: promises that must not outlive a crash that forgets them. */
+  /** Votes and acknowledgements, which may be sent only once this save is durable. */
   readonly messages: readonly Message[];
 }
 
-/** Everything the core wants done now. */
+/** The work that the core needs its caller to do. */
 export interface Ready {
-  /** May leave at once, beside the leader's own write (thesis §10.2.1). */
+  /** Messages that may be sent immediately, in parallel with the leader's own write (thesis §10.2.1). */
   readonly messages: readonly Message[];
-  /** To be applied in order before the next call of `ready()`. Durable here and committed. */
+  /** Committed entries, to be applied in order before the next call of `ready()`. */
   readonly committed: readonly Entry[];
   readonly reads: readonly ReadState[];
-  /** Null while one is under way or when there is nothing to save. */
+  /** Null while a save is in progress, or if there is nothing to save. */
   readonly save: Save | null;
 }
 
@@ -174,10 +171,10 @@ export interface Ready {
  */
 export interface Configuration {
   readonly voters: readonly MemberId[];
-  /** The voters of the configuration that is being left. */
+  /** The voters of the old configuration, during a joint change. */
   readonly outgoing: readonly MemberId[];
-  /** They receive the log and neither vote nor count (§4.2.1). */
+  /** Members that receive the log but neither vote nor count toward a quorum (§4.2.1). */
   readonly learners: readonly MemberId[];
-  /** Voters of `outgoing` that become learners once it is left. */
+  /** The voters in `outgoing` that become learners when the joint change ends. */
   readonly learnersNext: readonly MemberId[];
 }

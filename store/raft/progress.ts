@@ -15,29 +15,29 @@ import { ElectionTimer } from "./election_timer.ts";
 export class Progress {
   #state: "probe" | "replicate" | "snapshot" = "probe";
   #match: LogIndex = 0;
-  /** Where to begin while nothing is known. */
+  /** The index to probe first while `match` is unknown. */
   readonly #first: LogIndex;
   #next: LogIndex;
   #snapshotIndex: LogIndex = 0;
-  /** In probe: one append is out, wait for its answer or the next heartbeat's. */
+  /** Whether a probe is in flight, which pauses sending until its response or the next heartbeat response. */
   #probeSent = false;
   /** Last indexes of the appends in flight, ascending. */
   readonly #inflight = new Deque<LogIndex>();
   readonly #maxInflight: number;
-  /** With its silence, for check-quorum. */
+  /** Tracks the follower's silence, for check-quorum. */
   readonly electionTimer: ElectionTimer;
-  /** The commit index the follower was last told. */
+  /** The commit index last sent to the follower. */
   sentCommit: LogIndex = 0;
-  /** Someone waits there for what is committed. Until the follower says otherwise, someone does. */
+  /** Whether the follower needs commits promptly. It is assumed until the follower reports otherwise. */
   wantsCommits = true;
-  /** It must hear of commits up to here soon, whether or not it wants them. */
+  /** Commits up to this index must be sent promptly, regardless of `wantsCommits`. */
   owedCommit: LogIndex = 0;
-  /** Send an append even if it is empty: a heartbeat's answer showed that one may have been lost. */
+  /** Forces an append, even an empty one, because a heartbeat response suggested that one was lost. */
   nudge = false;
   /** Entries were sent since the last tick. */
   sentInTick = false;
 
-  /** @param next the first entry that it may lack @param electionTimer what earlier leads have taught */
+  /** @param next the first entry that the follower may lack @param electionTimer its timer, kept across terms */
   constructor(next: LogIndex, maxInflight: number, electionTimer: ElectionTimer) {
     this.#first = next;
     this.#next = next;
@@ -61,7 +61,7 @@ export class Progress {
     return this.#inflight.size;
   }
 
-  /** News of a commit should travel alone when there are no entries to take it along. */
+  /** Whether a commit needs its own message when there are no entries to carry it. */
   get commitIsUrgent(): boolean {
     return this.wantsCommits || this.owedCommit > this.sentCommit;
   }
@@ -83,7 +83,7 @@ export class Progress {
     this.#next = this.#match + 1;
   }
 
-  /** It voted for us, so its log most likely ends where ours does: do not wait for the first append's answer. */
+  /** Skips probing for a follower that voted for us, since its log most likely matches ours. */
   presumeEqual(): void {
     this.#become("replicate");
   }
@@ -93,14 +93,14 @@ export class Progress {
     this.#snapshotIndex = index;
   }
 
-  /** The transfer ended without success: probe from where we were, at the next heartbeat's answer. */
+  /** Called when a snapshot transfer fails. Probing resumes after the next heartbeat response. */
   snapshotFailed(): void {
     this.#snapshotIndex = 0;
     this.becomeProbe();
     this.#probeSent = true;
   }
 
-  /** Wait for the answer that a delivered snapshot or a probe brings. */
+  /** Pauses sending until the follower responds. */
   pauseProbe(): void {
     this.#probeSent = true;
   }
@@ -113,7 +113,7 @@ export class Progress {
     this.sentCommit = 0;
   }
 
-  /** An append that ended at `last` was sent; `count` entries of it. */
+  /** Records that an append of `count` entries, ending at index `last`, was sent. */
   sent(last: LogIndex, count: number): void {
     this.nudge = false;
     if (this.#state === "probe") this.#probeSent = true;
@@ -125,7 +125,7 @@ export class Progress {
     }
   }
 
-  /** @return whether `match` rose */
+  /** Records an accepted append. Returns whether `match` increased. */
   accepted(match: LogIndex): boolean {
     const rose = match > this.#match;
     if (rose) this.#match = match;
@@ -138,8 +138,8 @@ export class Progress {
   }
 
   /**
-   * @param refused the refused append's `prevIndex` @param retryAt where to try next
-   * @return false for an answer that is stale (an older probe's, or one that `match` contradicts)
+   * Records the rejection of the append with `prevIndex` `refused`, and backs up to `retryAt`.
+   * @return false if the response is stale
    */
   refused(refused: LogIndex, retryAt: LogIndex): boolean {
     if (this.#state === "snapshot") return false;
@@ -155,14 +155,14 @@ export class Progress {
     return true;
   }
 
-  /** The follower answered a heartbeat: it is alive, so a paused flow may move by one message. */
+  /** Called on a heartbeat response. The follower is alive, so a paused flow may send one more message. */
   heartbeatAnswered(lastIndex: LogIndex): void {
     this.#probeSent = false;
     if (this.#inflight.size >= this.#maxInflight) this.#inflight.shift();
     if (this.#match < lastIndex) this.nudge = true;
   }
 
-  /** Messages to it were lost: what is in flight cannot be counted on. */
+  /** Called when messages to the follower were lost. Falls back to probing. */
   unreachable(): void {
     if (this.#state === "replicate") this.becomeProbe();
   }

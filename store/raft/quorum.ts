@@ -2,13 +2,12 @@ import { invariant } from "../../base/assert.ts";
 import type { Configuration, LogIndex, MemberId } from "./messages.ts";
 
 /**
- * The arithmetic of agreement among one set of voters, knowing nothing else of Raft. Injected into the core: tests prove
- * their checkers with quorums that are wrong on purpose.
+ * Quorum arithmetic for one set of voters. It is injected, so that tests can validate their checkers with a wrong one.
  */
 export interface Quorum {
-  /** The highest index that a quorum has. @param matches one index a voter */
+  /** Returns the highest index that a quorum has, given each voter's match index. */
   committed(matches: readonly number[]): number;
-  /** @param granted and refused are counts of voters */
+  /** Returns the result of a vote from the counts so far. */
   outcome(votes: { granted: number; refused: number; voters: number }): VoteResult;
 }
 
@@ -43,7 +42,10 @@ export function committedIn(
   return outgoing.length === 0 ? incoming : Math.min(incoming, quorum.committed(outgoing.map(matchOf)));
 }
 
-/** Won when both halves are, lost when one is. @param voteOf undefined: has not answered */
+/**
+ * Returns "won" if both halves of a joint configuration win, and "lost" if either loses. `voteOf` returns undefined for
+ * a voter that has not responded.
+ */
 export function outcomeIn(
   quorum: Quorum,
   { voters, outgoing }: Configuration,

@@ -18,15 +18,15 @@ import { step } from "./step.ts";
 import { tick } from "./tick.ts";
 import type { ProposeChangeResult, ProposeResult, RaftConfig, RaftStatus } from "./types.ts";
 
-/** The interface that the shell uses, and that tests wrap. */
+/** The public interface of {@linkcode Raft}, which the replica uses and tests wrap. */
 export type RaftCore = Pick<Raft, keyof Raft>;
 
 /**
- * Raft as a synchronous state machine (Ongaro & Ousterhout 2014 = "paper", Ongaro's dissertation = "thesis"): inputs
- * change state, `ready()` tells what must happen. Pre-vote (thesis §9.6) and check-quorum (§6.2) are always on.
- * Nothing a peer can send makes it throw, but a peer that broke its own promises (a lost log) may: that is a bug.
+ * Raft as a synchronous state machine: inputs change its state, and `ready()` returns the resulting work. In comments,
+ * "paper" is Ongaro & Ousterhout 2014 and "thesis" is Ongaro's dissertation. Pre-vote (thesis §9.6) and check-quorum
+ * (§6.2) are always on. A message makes it throw only if it reveals a bug, such as a lost log.
  *
- * This is the surface; the protocol is in the functions that it calls, one file an aspect, over one {@linkcode RaftState}.
+ * This class is a facade. Each part of the protocol has its own file of functions over {@linkcode RaftState}.
  */
 export class Raft {
   readonly #state: RaftState;
@@ -52,7 +52,7 @@ export class Raft {
     };
   }
 
-  /** Null: compacted or beyond the end. */
+  /** Returns an entry's term, or null if it was compacted or is beyond the end. */
   termAt(index: LogIndex): Term | null {
     return this.#state.log.termAt(index);
   }
@@ -62,77 +62,77 @@ export class Raft {
     return this.#state.progress.get(member);
   }
 
-  /** This member leads, and nothing needs the next ticks. */
+  /** Whether this member is an idle leader, which may skip ticks. */
   canRest(): boolean {
     return canRest(this.#state);
   }
 
   // ---- inputs -------------------------------------------------------------------------------------------------
 
-  /** One unit of time passed. */
+  /** Advances time by one tick. */
   tick(): void {
     tick(this.#state);
   }
 
-  /** So many ticks will be left out, here and on the other members. */
+  /** Called when this member and its peers are about to skip `ticks` ticks. */
   rest(ticks: number): void {
     rest(this.#state, ticks);
   }
 
-  /** While ticks were left out, a client has waited for the leader for so many. */
+  /** Called during quiescence, when a client has been waiting `ticks` ticks for the leader. */
   leaderOverdue(ticks: number): void {
     if (this.#state.role === "follower") this.#state.electionTimer.overdue(ticks);
   }
 
-  /** Takes a peer's message. */
+  /** Processes a message from a peer. */
   step(message: Message): void {
     step(this.#state, message);
   }
 
-  /** Leader only. The entry is identified by (index, term): by Log Matching no other entry ever bears both. */
+  /** Appends a command on the leader. By Log Matching, the returned (index, term) identifies the entry uniquely. */
   propose(data: Uint8Array): ProposeResult {
     return propose(this.#state, data);
   }
 
-  /** Leader only: proposes the configuration after `changes` (none: `context` alone travels). One change at a time. */
+  /** Proposes a membership change, one at a time. Empty `changes` replicate only `context`. Leader only. */
   proposeChange(changes: readonly ConfigurationChange[], context: Uint8Array): ProposeChangeResult {
     return proposeChange(this.#state, changes, context);
   }
 
   /**
-   * Asks for a {@linkcode ReadState}; the answer may get lost with a message or a leader: ask again after a while.
-   * @return false when nobody can be asked now
+   * Requests a {@linkcode ReadState}. The request can be lost, so retry it after a timeout.
+   * @return false if there is no leader or it has too many pending reads
    */
   readIndex(context: number): boolean {
     return readIndex(this.#state, context);
   }
 
-  /** `member` can be talked to. */
+  /** Called when a connection to `member` opens. */
   peerConnected(member: MemberId): void {
     peerConnected(this.#state, member);
   }
 
-  /** The connection to `member` ended. When it was the leader, its process is probably dead. */
+  /** Called when the connection to `member` ends. If it was the leader, an election starts early. */
   peerConnectionLost(member: MemberId): void {
     peerConnectionLost(this.#state, member);
   }
 
-  /** Messages to `member` were dropped. */
+  /** Called when messages to `member` were dropped. */
   unreachable(member: MemberId): void {
     dropped(this.#state, member);
   }
 
-  /** A snapshot transfer to `member` ended. */
+  /** Called when a snapshot transfer to `member` ends. */
   snapshotSent(member: MemberId, delivered: boolean): void {
     snapshotSent(this.#state, member, delivered);
   }
 
-  /** Whether someone on this member waits for what is committed (docs/adr/0020). At first, someone does. */
+  /** Sets whether this member needs prompt commit notifications (docs/adr/0020). Initially true. */
   wantCommits(wanted: boolean): void {
     wantCommits(this.#state, wanted);
   }
 
-  /** Asks for pre-votes now, unless this member leads or must not. */
+  /** Starts a pre-vote now, unless this member is the leader or is not eligible. */
   campaign(): void {
     campaign(this.#state);
   }
@@ -142,7 +142,7 @@ export class Raft {
     transferLeadership(this.#state, target);
   }
 
-  /** A state machine snapshot up to `point` is on disk; keep `retain` entries before it for slow followers. */
+  /** Compacts the log after a snapshot at `point` is durable, keeping `retain` entries for slow followers. */
   compact(point: SnapshotPoint, retain: number): void {
     const state = this.#state;
     invariant(point.index <= state.log.handed, "a snapshot covers applied entries");
@@ -152,15 +152,12 @@ export class Raft {
 
   // ---- outputs ------------------------------------------------------------------------------------------------
 
-  /**
-   * Returns the effects that are due. Call it after any input, as often as you like; `committed` counts as applied by
-   * the next call.
-   */
+  /** Returns the pending work. Call it after every input. Apply its `committed` entries before the next call. */
   ready(): Ready {
     return ready(this.#state);
   }
 
-  /** `save` is durable. */
+  /** Called when `save` is durable. */
   advance(save: Save): void {
     advance(this.#state, save);
   }

@@ -14,8 +14,8 @@ interface Round {
 }
 
 /**
- * Reads without the log (thesis §6.4): note the commit index, prove by a quorum of heartbeat echoes that no newer
- * leader existed when the reads came in, answer with the index. Reads that wait together share a round.
+ * Tracks ReadIndex rounds (thesis §6.4). A round records the commit index, and is confirmed once a quorum echoes its
+ * heartbeat, which proves that there was no newer leader. Concurrent reads share a round.
  */
 export class ReadRounds {
   #waiting: ReadRequest[] = [];
@@ -27,7 +27,7 @@ export class ReadRounds {
   get size(): number {
     return this.#size;
   }
-  /** The newest round's number; every heartbeat carries it, so a lost one is made up for by the next. */
+  /** The newest round's number. Every heartbeat carries it, so the next one replaces a lost one. */
   get sequence(): number {
     return this.#sequence;
   }
@@ -40,7 +40,7 @@ export class ReadRounds {
     this.#size++;
   }
 
-  /** Starts a round for all that wait. @param index the commit index now */
+  /** Starts a round for all waiting reads at the current commit `index`. */
   open(self: MemberId, index: LogIndex): void {
     this.#sequence++;
     this.#rounds.push({ sequence: this.#sequence, index, requests: this.#waiting, echoes: new Set([self]) });
@@ -55,7 +55,7 @@ export class ReadRounds {
     }
   }
 
-  /** Reads that a quorum has confirmed, oldest first. */
+  /** Removes and returns the reads that a quorum has confirmed, oldest first. */
   takeConfirmed(isQuorum: (echoes: ReadonlySet<MemberId>) => boolean): { request: ReadRequest; index: LogIndex }[] {
     const confirmed: { request: ReadRequest; index: LogIndex }[] = [];
     for (;;) {
@@ -69,7 +69,7 @@ export class ReadRounds {
     return confirmed;
   }
 
-  /** Leadership ended: whoever asked must ask again. The sequence goes on, so that an old echo confirms nothing. */
+  /** Drops all reads when leadership ends. The sequence is not reset, so that old echoes cannot confirm new rounds. */
   clear(): void {
     this.#waiting = [];
     this.#rounds.clear();

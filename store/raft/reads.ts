@@ -2,11 +2,13 @@ import type { MemberId } from "./messages.ts";
 import { markCommitUnsent, sendHeartbeats } from "./replication.ts";
 import { envelope, followsRule, isQuorum, ownTermCommitted, type RaftState } from "./state.ts";
 
-/** Linearizable reads by ReadIndex (thesis §6.4): asked of any member, confirmed by the leader's heartbeats. */
+/**
+ * Linearizable reads with ReadIndex (thesis §6.4). Any member can request one; the leader confirms it by heartbeats.
+ */
 
 /**
- * Asks for a {@linkcode ReadState}; the answer may get lost with a message or a leader: ask again after a while.
- * @return false when nobody can be asked now
+ * Requests a {@linkcode ReadState}. The request can be lost, so retry it after a timeout.
+ * @return false if there is no leader or it has too many pending reads
  */
 export function readIndex(state: RaftState, context: number): boolean {
   if (state.role === "leader") {
@@ -19,13 +21,13 @@ export function readIndex(state: RaftState, context: number): boolean {
   return true;
 }
 
-/** A follower's read. */
+/** Handles a read request from a follower. */
 export function stepReadIndex(state: RaftState, from: MemberId, context: number): void {
   if (state.role !== "leader" || state.reads.size >= state.config.limits.maxPendingReads) return;
   state.reads.add({ from, context });
 }
 
-/** Step 1: a new leader does not know the commit index before an entry of its own term is committed. */
+/** Starts a round for the waiting reads. A new leader waits until it has committed an entry of its own term. */
 export function openReadRound(state: RaftState): void {
   if (state.reads.waiting === 0 || (!ownTermCommitted(state) && followsRule(state, "readAfterOwnTerm"))) return;
   state.reads.open(state.config.id, state.log.committed);
@@ -38,7 +40,7 @@ export function answerReads(state: RaftState): void {
     if (from === state.config.id) state.readStates.push({ context, index });
     else {
       state.messages.push({ kind: "readIndexAnswer", ...envelope(state, from), context, index });
-      markCommitUnsent(state.progress.get(from), index); // its reader waits until it has applied that
+      markCommitUnsent(state.progress.get(from), index); // The follower must apply this index to serve the read.
     }
   }
 }

@@ -9,13 +9,10 @@ import { answerReads, openReadRound } from "./reads.ts";
 import { markCommitUnsent, sendAppends } from "./replication.ts";
 import type { RaftState } from "./state.ts";
 
-/**
- * This module collects the core's output: messages, entries to apply, and the state that must be durable before
- * promises leave.
- */
+/** Collects the core's output: messages to send, entries to apply and state to persist. */
 
-/** Most calls bring nothing of most kinds. */
-const nothing: readonly never[] = [];
+/** A shared empty array, which avoids allocating in the common case. */
+const emptyList: readonly never[] = [];
 
 export function ready(state: RaftState): Ready {
   const committed = state.log.takeCommitted(state.config.limits.maxApplyEntries);
@@ -31,9 +28,9 @@ export function ready(state: RaftState): Ready {
     for (const peer of state.peers) if (!batched.includes(peer)) sendAppends(state, peer);
     if (state.reads.size > 0) answerReads(state);
   }
-  const messages = state.messages.length === 0 ? nothing : state.messages;
+  const messages = state.messages.length === 0 ? emptyList : state.messages;
   if (messages.length > 0) state.messages = [];
-  const reads = state.readStates.length === 0 ? nothing : state.readStates;
+  const reads = state.readStates.length === 0 ? emptyList : state.readStates;
   if (reads.length > 0) state.readStates = [];
   return { messages, committed, reads, save: nextSave(state) };
 }
@@ -52,7 +49,7 @@ function nextSave(state: RaftState): Save | null {
   return state.saving;
 }
 
-/** `save` is durable. */
+/** Called when `save` is durable. */
 export function advance(state: RaftState, save: Save): void {
   invariant(save === state.saving, "one save at a time");
   state.saving = null;

@@ -7,9 +7,9 @@ import { ElectionTimer } from "./election_timer.ts";
 import { Progress } from "./progress.ts";
 import { envelope, type RaftState } from "./state.ts";
 
-/** The leader and its followers' logs (paper §5.3): what is sent to each, and what their answers say. */
+/** Log replication on the leader (paper §5.3): sends entries to followers and handles their responses. */
 
-/** Begins to replicate to `peer`, of which nothing is known yet. */
+/** Starts tracking `peer`, whose log is still unknown. */
 export function addProgress(state: RaftState, peer: MemberId): void {
   const { limits, electionTicks } = state.config;
   // A response also waits for a disk, so the leader's timeout is longer than the followers'.
@@ -20,12 +20,12 @@ export function addProgress(state: RaftState, peer: MemberId): void {
   state.progress.set(peer, new Progress(state.log.lastIndex + 1, limits.maxInflightAppends, electionTimer));
 }
 
-// ---- what is sent -----------------------------------------------------------------------------------------------
+// ---- sending ----------------------------------------------------------------------------------------------------
 
 export function sendHeartbeats(state: RaftState): void {
   state.heartbeatElapsed = 0;
   for (const [peer, progress] of state.progress) {
-    const commit = Math.min(progress.match, state.log.committed); // never beyond what the follower surely has
+    const commit = Math.min(progress.match, state.log.committed); // Never beyond the follower's match index.
     progress.sentCommit = Math.max(progress.sentCommit, commit);
     state.messages.push({
       kind: "heartbeat",
@@ -47,7 +47,7 @@ export function sendAppends(state: RaftState, peer: MemberId): void {
     const entries = log.slice(progress.next, state.config.limits.maxAppendBytes);
     const commit = log.committed;
     if (progress.state === "replicate" && entries.length === 0 && !progress.nudge) {
-      // In a rest the next heartbeat is too far off for those who read at the follower.
+      // During quiescence the next heartbeat is too late for readers on the follower.
       if (progress.commitIsUrgent || state.isResting) sendCommit(state, peer, progress);
       return;
     }
@@ -58,20 +58,20 @@ export function sendAppends(state: RaftState, peer: MemberId): void {
   }
 }
 
-/** Tells `peer` how far it may apply what it has. */
+/** Sends `peer` the commit index, if it has advanced. */
 export function sendCommit(state: RaftState, peer: MemberId, progress: Progress): void {
-  const commit = Math.min(state.log.committed, progress.match); // never beyond what the follower surely has
+  const commit = Math.min(state.log.committed, progress.match); // Never beyond the follower's match index.
   if (commit <= progress.sentCommit) return;
   state.messages.push({ kind: "commit", ...envelope(state, peer), commit });
   progress.sentCommit = commit;
 }
 
-/** The follower must hear soon that `index` is committed. */
+/** Requires that the follower is notified promptly once `index` is committed. */
 export function markCommitUnsent(progress: Progress | undefined, index: LogIndex): void {
   if (progress !== undefined) progress.owedCommit = Math.max(progress.owedCommit, index);
 }
 
-/** Only to a member that answers: a transfer to a dead one would fail again and again. */
+/** Sends a snapshot, unless the member is unresponsive and the transfer would keep failing. */
 function sendSnapshot(state: RaftState, peer: MemberId, progress: Progress): void {
   if (progress.electionTimer.exhausted) return;
   const point = state.snapshot;
@@ -80,17 +80,17 @@ function sendSnapshot(state: RaftState, peer: MemberId, progress: Progress): voi
   state.messages.push({ kind: "snapshot", ...envelope(state, peer), point, content: null });
 }
 
-// ---- what comes back --------------------------------------------------------------------------------------------
+// ---- responses --------------------------------------------------------------------------------------------------
 
 export function stepResponse(state: RaftState, message: AppendAccepted | AppendRefused | HeartbeatResponse): void {
-  state.patienceWith.get(message.from)?.heard(); // even when it is too late for this lead
+  state.patienceWith.get(message.from)?.heard(); // Recorded even if this member is no longer the leader.
   const progress = state.progress.get(message.from);
   if (state.role !== "leader" || progress === undefined) return;
   switch (message.kind) {
     case "appendAccepted":
       return stepAccepted(state, message, progress);
     case "appendRefused": {
-      // Skip whole terms that the follower does not have (paper §5.3): the last place not newer than its hint.
+      // Use the hint to skip whole terms that the follower does not have (paper §5.3).
       const retry = state.log.lastIndexWithin(message.hintTerm, message.hintIndex);
       progress.refused(message.prevIndex, retry.index);
       return;
@@ -106,7 +106,7 @@ export function stepResponse(state: RaftState, message: AppendAccepted | AppendR
 }
 
 function stepAccepted(state: RaftState, message: AppendAccepted, progress: Progress): void {
-  if (message.match > state.log.lastIndex) return; // cannot be: no leader of this term sent it
+  if (message.match > state.log.lastIndex) return; // Invalid: this leader never sent such an index.
   const rose = progress.accepted(message.match);
   const caughtUp = progress.state === "snapshot" && progress.match >= progress.snapshotIndex;
   if (progress.state === "probe" || caughtUp) progress.becomeReplicate();
@@ -116,7 +116,7 @@ function stepAccepted(state: RaftState, message: AppendAccepted, progress: Progr
   }
 }
 
-/** A snapshot transfer to `member` ended. */
+/** Called when a snapshot transfer to `member` ends. */
 export function snapshotSent(state: RaftState, member: MemberId, delivered: boolean): void {
   const progress = state.progress.get(member);
   if (progress?.state !== "snapshot") return;

@@ -1,8 +1,10 @@
 import type { RaftState } from "./state.ts";
 
-/** The core's part in slow heartbeats. When members rest, and what ends it: replica/pace.ts. */
+/**
+ * The core's support for quiescence ("rest"), in which heartbeats slow down. replica/pace.ts decides when to use it.
+ */
 
-/** This member leads, nothing is under way, and every follower has answered the last heartbeat. */
+/** Whether this member is an idle leader, and every follower is caught up and responded to the last heartbeat. */
 export function canRest(state: RaftState): boolean {
   const { log, config } = state;
   if (state.role !== "leader" || state.transferTarget !== null || state.savingTicks > 0) return false;
@@ -13,7 +15,7 @@ export function canRest(state: RaftState): boolean {
   );
 }
 
-/** No tick comes for so many. The silence is agreed on, so it counts against nobody; what was learned grows older. */
+/** Skips `ticks` ticks. They do not count as a peer's silence, but they do age the adaptive timeouts. */
 export function rest(state: RaftState, ticks: number): void {
   state.isResting = true;
   state.slowDiskTicksLeft = Math.max(0, state.slowDiskTicksLeft - ticks);

@@ -2,9 +2,7 @@ import { invariant } from "../../base/assert.ts";
 import type { MemberId, Term } from "./messages.ts";
 import type { RaftState } from "./state.ts";
 
-/**
- * This module has the steps that every change of role shares. campaign.ts has those of becoming candidate or leader.
- */
+/** Reverts to follower in `term`. The transitions to candidate and leader are in campaign.ts. */
 
 export function becomeFollower(state: RaftState, term: Term, leader: MemberId | null): void {
   reset(state, term);
@@ -12,13 +10,13 @@ export function becomeFollower(state: RaftState, term: Term, leader: MemberId | 
   state.leader = leader;
 }
 
-/** Forgets what belonged to the role so far and, when `term` is new, to the term. */
+/** Clears the state of the current role, and that of the term if `term` is new. */
 export function reset(state: RaftState, term: Term): void {
   if (term !== state.term) {
     invariant(term > state.term, "terms never go back (paper §5.1)");
     state.term = term;
     state.vote = null;
-    // They wait for a save of entries that the new term's leader may replace before it; nobody needs them any more.
+    // Drop unsent acknowledgements, because the new leader may overwrite their entries before they are saved.
     state.promises = state.promises.filter((message) => message.kind !== "appendAccepted");
     state.electionTimer.begin();
   }
@@ -37,8 +35,8 @@ export function reset(state: RaftState, term: Term): void {
 }
 
 /**
- * Paper §5.2. A member that has heard no leader since it started does not wait so long: it only asks for pre-votes, and
- * whoever hears a leader refuses them. So a cluster that starts whole leads itself in half the time.
+ * Randomizes the election timeout (paper §5.2). Until a member has seen a leader it uses a shorter one, so a new
+ * cluster elects in half the time. This is harmless, because members that have a leader reject the pre-votes.
  */
 export function drawJitter(state: RaftState): void {
   const { electionTicks, random } = state.config;

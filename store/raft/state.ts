@@ -22,19 +22,19 @@ import { ReadRounds } from "./read_rounds.ts";
 import type { RaftConfig, RaftRule } from "./types.ts";
 
 /**
- * All that a member knows. The functions of this directory work on it, one file an aspect of the protocol; the headings
- * below say whose the fields are. When a role ends, roles.ts clears what belonged to it.
+ * The whole state of a Raft member, shared by the functions in this directory. The headings below name the files that
+ * own each group of fields. roles.ts clears the role-specific ones.
  */
 export class RaftState {
   readonly config: RaftConfig;
   readonly log: RaftLog;
-  /** The newest snapshot on this disk: what a follower gets that is too far behind. */
+  /** The newest local snapshot, which is sent to followers that are too far behind. */
   snapshot: SnapshotPoint;
 
-  // These fields hold the cluster's members; see membership.ts.
-  /** In force: that of the last change that was handed out. */
+  // Membership: membership.ts
+  /** The most recently applied configuration. */
   configuration: Configuration;
-  /** Everyone else in it. */
+  /** The other members in `configuration`. */
   peers: readonly MemberId[];
 
   // These fields exist in every role.
@@ -42,54 +42,59 @@ export class RaftState {
   term: Term;
   vote: MemberId | null;
   leader: MemberId | null = null;
-  /** Someone on this member waits for what is committed. */
+  /** Whether this member needs prompt commit notifications. */
   wantsCommits = true;
-  /** The next tick is far off: rest.ts */
+  /** Whether ticks are being skipped; see rest.ts. */
   isResting = false;
 
   // When to campaign: campaign.ts, tick.ts, connections.ts
-  /** With the leader; its silence begins anew with every campaign. */
+  /** Times the leader's silence. It restarts with every campaign. */
   readonly electionTimer: ElectionTimer;
   /**
    * The random ticks added to the election timeout. They are drawn for every campaign, to avoid repeated split votes.
    */
   jitterTicks = 0;
-  /** A campaign is due at this many ticks of silence already. */
+  /** If set, a shorter election timeout in ticks. */
   soonTicks: number | null = null;
-  /** Campaigns left that come early: a member that has just started asks soon whether there is a leader. */
+  /** How many more campaigns use the short startup timeout. */
   earlyCampaigns = earlyCampaigns;
   /** The peers that have been connected since the start. */
   readonly reached = new Set<MemberId>();
   /** The connection to the leader ended, and no leader was heard since. */
   lostLeader = false;
-  /** Asked for while we still heard the leader: its asker may only have noticed the leader's end before us. */
+  /**
+   * A pre-vote that was rejected because the leader seemed alive. Its sender may just have noticed the failure first.
+   */
   earlyPreVote: VoteMessage | null = null;
   /** The other members' votes in this campaign. */
   readonly votes = new Map<MemberId, boolean>();
 
-  // Leader: replication.ts, leader_log.ts, membership.ts, reads.ts, handover.ts
+  // Leader: replication.ts, leader_log.ts, membership.ts, reads.ts, leader_transfer.ts
   heartbeatElapsed = 0;
   readonly progress = new Map<MemberId, Progress>();
-  /** With each follower, over all the times that this member led. */
+  /** Each follower's adaptive timeout, kept across terms. */
   readonly patienceWith = new Map<MemberId, ElectionTimer>();
   uncommittedBytes = 0;
-  /** No change is proposed before this entry was handed out. */
+  /** No configuration change may be proposed until this entry is applied. */
   pendingChange: LogIndex = 0;
-  /** The pending change takes it out. It appends nothing behind it, or its log would outbid those who stay. */
+  /**
+   * Whether the pending change removes this leader. It then stops appending, or its log would beat the others' in
+   * votes.
+   */
   leaving = false;
   readonly reads = new ReadRounds();
   transferTarget: MemberId | null = null;
-  /** Ticks since a handover began. */
+  /** Ticks since the leader transfer began. */
   handoverTicks = 0;
 
   // These fields hold the output; see ready.ts.
   messages: Message[] = [];
-  /** Messages that promise something: they leave with the next save. */
+  /** Votes and acknowledgements, which are sent only after the next save. */
   promises: Message[] = [];
   readStates: ReadState[] = [];
   saved: HardState;
   saving: Save | null = null;
-  /** For how long. */
+  /** The ticks that the current save has taken. */
   savingTicks = 0;
   /** The remaining ticks of the longest timeout, which applies after a disk stall. */
   slowDiskTicksLeft = 0;
@@ -113,7 +118,7 @@ function peersIn(configuration: Configuration, id: MemberId): readonly MemberId[
   return membersOf(configuration).filter((member) => member !== id);
 }
 
-/** From now on `configuration` decides. */
+/** Makes `configuration` the active one. */
 export function setConfiguration(state: RaftState, configuration: Configuration): void {
   state.configuration = configuration;
   state.peers = peersIn(configuration, state.config.id);
@@ -123,12 +128,12 @@ export function followsRule(state: RaftState, rule: RaftRule): boolean {
   return state.config.without !== rule;
 }
 
-/** The head of a message to `to`. */
+/** Returns the common fields of a message to `to`. */
 export function envelope(state: RaftState, to: MemberId): { from: MemberId; to: MemberId; term: Term } {
   return { from: state.config.id, to, term: state.term };
 }
 
-/** A live leader was heard within the shortest election timeout. A leader hears itself until check-quorum says no. */
+/** Whether this member is the leader, or has heard from one within the minimum election timeout. */
 export function hearsLeader({ leader, role, electionTimer }: RaftState): boolean {
   return leader !== null && (role === "leader" || !electionTimer.missing);
 }
@@ -137,7 +142,7 @@ export function ownTermCommitted({ log, term }: RaftState): boolean {
   return log.termAt(log.committed) === term;
 }
 
-/** The configuration whose majorities count. */
+/** Returns the configuration that is used for quorums. It differs from the active one only in mutation tests. */
 export function decidingConfiguration(state: RaftState): Configuration {
   return followsRule(state, "bothMajorities") ? state.configuration : afterLeaving(state.configuration);
 }

@@ -8,13 +8,12 @@ import { becomeFollower } from "./roles.ts";
 import { hearsLeader, type RaftState } from "./state.ts";
 import { refusePreVote, stepVote } from "./voting.ts";
 
-/** Takes a peer's message: first what its term means (paper §5.1), then to whom it goes. */
+/** Processes a peer's message: checks its term (paper §5.1), then dispatches by kind. */
 export function step(state: RaftState, message: Message): void {
   if (message.to !== state.config.id || message.from === state.config.id) return;
-  // A leader or candidate may belong to a configuration that has not arrived here yet (paper §6). Other senders must be
-  // known.
-  if (!state.peers.includes(message.from) && !speaksToStrangers(message)) return;
-  switch (message.kind) { // reads carry no claim about terms: the answer holds whatever our term became meanwhile
+  // A leader or candidate may be in a configuration that has not arrived yet (paper §6). Other senders must be known.
+  if (!state.peers.includes(message.from) && !isAllowedFromUnknownPeer(message)) return;
+  switch (message.kind) { // Read messages are valid regardless of the term.
     case "readIndex":
       return stepReadIndex(state, message.from, message.context);
     case "readIndexAnswer":
@@ -50,7 +49,7 @@ export function step(state: RaftState, message: Message): void {
   }
 }
 
-/** @return whether the message is to be handled further */
+/** Handles a message with a higher term. Returns whether to process it further. */
 function enterHigherTerm(
   state: RaftState,
   message: Exclude<Message, { kind: "readIndex" | "readIndexAnswer" }>,
@@ -69,7 +68,7 @@ function enterHigherTerm(
       return true;
     case "preVoteAnswer":
       if (!message.granted) becomeFollower(state, message.term, null);
-      return message.granted; // a grant names the term we would campaign in
+      return message.granted; // A grant carries our next term, so it is not a reason to step down.
     case "append":
     case "heartbeat":
     case "commit":
@@ -82,7 +81,7 @@ function enterHigherTerm(
   }
 }
 
-/** An old leader, or a member stuck in the past, must hear of our term; everything else is stale. */
+/** Tells a stale leader or pre-candidate about our term. Other stale messages are ignored. */
 function answerLowerTerm(state: RaftState, message: Message): void {
   switch (message.kind) {
     case "append":
@@ -95,7 +94,7 @@ function answerLowerTerm(state: RaftState, message: Message): void {
   }
 }
 
-function speaksToStrangers(message: Message): boolean {
+function isAllowedFromUnknownPeer(message: Message): boolean {
   switch (message.kind) {
     case "append":
     case "heartbeat":

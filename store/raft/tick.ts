@@ -8,7 +8,7 @@ import { becomeFollower } from "./roles.ts";
 import { outcome, type RaftState } from "./state.ts";
 import { reconsiderPreVote } from "./voting.ts";
 
-/** One unit of time passed. */
+/** Advances time by one tick. */
 export function tick(state: RaftState): void {
   state.isResting = false;
   learnFromDisk(state);
@@ -18,7 +18,9 @@ export function tick(state: RaftState): void {
   if (state.electionTimer.silentTicks >= campaignTicks(state)) campaign(state);
 }
 
-/** A disk that keeps this member waiting warns of the others' silences before the first of them. One tick may be chance. */
+/**
+ * Raises the election timeouts while local saves are slow, since the peers' disks probably are too. One tick is noise.
+ */
 function learnFromDisk(state: RaftState): void {
   if (state.saving !== null) state.savingTicks++;
   const hasStalled = state.savingTicks >= state.config.electionTicks;
@@ -42,14 +44,14 @@ function tickLeader(state: RaftState): void {
   if (++state.heartbeatElapsed >= state.config.heartbeatTicks) sendHeartbeats(state);
 }
 
-/** Check-quorum (thesis §6.2): a leader that a majority does not hear must not go on taking requests. */
+/** Whether a quorum has responded recently. If not, the leader must step down (check-quorum, thesis §6.2). */
 function quorumIsActive(state: RaftState): boolean {
   const isActive = (peer: MemberId) =>
     peer === state.config.id || state.progress.get(peer)?.electionTimer.exhausted === false || undefined;
   return outcome(state, isActive) === "won";
 }
 
-/** Nobody answers. Should it only be that we do not hear them: who has most of the log may lead at once. */
+/** Steps down. In case only the incoming direction is broken, it tells the most up-to-date voter to campaign. */
 function resign(state: RaftState): void {
   let next: MemberId | null = null;
   let most = 0;

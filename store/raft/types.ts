@@ -4,15 +4,15 @@ import type { LogMemory } from "./log.ts";
 import type { Configuration, Entry, HardState, LogIndex, MemberId, Role, SnapshotPoint, Term } from "./messages.ts";
 import type { Quorum } from "./quorum.ts";
 
-/** Rules that a core can be made without: mutants, which prove that the checkers check (tests/sim/mutants.ts). */
+/** Rules that mutation tests can disable to prove that the checkers work (tests/sim/mutants.ts). */
 export type RaftRule =
-  /** Count replicas for entries of the own term only (paper §5.4.2). */
+  /** Count replicas only for entries of the current term (paper §5.4.2). */
   | "commitOwnTermOnly"
   /** Vote only for a log at least as new (paper §5.4.1). */
   | "voteForNewerLogOnly"
-  /** Answer no read before an entry of the own term is committed (thesis §6.4). */
+  /** Serve no read before an entry of the current term is committed (thesis §6.4). */
   | "readAfterOwnTerm"
-  /** One change of members at a time, after an entry of the own term (thesis §4.1, raft-dev 2015). */
+  /** Change members one at a time, after committing an entry of the current term (thesis §4.1, raft-dev 2015). */
   | "oneChangeAtATime"
   /** No campaign with a committed change unapplied (etcd-io/raft #469). */
   | "applyBeforeCampaign"
@@ -23,8 +23,7 @@ export interface RaftConfig {
   readonly id: MemberId;
   readonly heartbeatTicks: number;
   /**
-   * The shortest silence after which a follower campaigns; one drawn from up to half as much is added (paper §5.2), and
-   * where longer silences are usual more (see ElectionTimer).
+   * The minimum election timeout. Up to half as much is added at random (paper §5.2), and ElectionTimer can raise it.
    */
   readonly electionTicks: number;
   /** Followers that the quorum does not need get one append a tick. */
@@ -32,14 +31,11 @@ export interface RaftConfig {
   readonly random: Prng;
   readonly limits: RaftLimits;
   readonly quorum: Quorum;
-  /** Absent: the log stays in memory. */
+  /** Lets old entries spill to disk. Without it the log stays in memory. */
   readonly memory?: LogMemory;
   /** Only tests set it. */
   readonly without?: RaftRule;
-  /**
-   * The state read from the disk. `entries` follow `snapshot`; `configuration` is that of the snapshot, or the first
-   * one ever.
-   */
+  /** The state read from disk. `entries` follow `snapshot`. `configuration` is the snapshot's, or the initial one. */
   readonly restored: {
     readonly hardState: HardState;
     readonly snapshot: SnapshotPoint;

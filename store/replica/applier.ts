@@ -5,7 +5,7 @@ import type { OwnSnapshots } from "./snapshots.ts";
 import type { ReplicaState } from "./state.ts";
 import type { Machine } from "./types.ts";
 
-/** Takes what is committed into the machine, in the log's order, and answers who waited for it. */
+/** Applies committed entries to the state machine in order, and resolves the requests that wait for them. */
 export class Applier<R> {
   readonly #state: ReplicaState;
   readonly #machine: Machine<R>;
@@ -48,7 +48,7 @@ export class Applier<R> {
     }
   }
 
-  /** The leader's snapshot, durable by now, takes the place of all that was applied before. */
+  /** Replaces the applied state with the leader's snapshot, which is already durable. */
   install({ point, data }: NonNullable<Save["snapshot"]>): void {
     const state = this.#state;
     this.#snapshots.overtaken(data.length);

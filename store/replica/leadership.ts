@@ -33,14 +33,14 @@ export class Leadership<R> {
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Looks whether role or leader are others than at the last look. */
+  /** Detects and reports a change of role or leader since the last call. */
   notice(): void {
     const { raft, config, deps, tick } = this.#state;
     const { role, leader, term } = raft.status();
     if (this.#role === "leader" && role !== "leader") {
       this.#requests.proposals.shortenDeadlines(tick + config.timers.electionTicks);
     }
-    // Experiments on live clusters read these notes: when was the leader suspected, when were votes asked for.
+    // Live-cluster experiments parse these log lines to time elections.
     if (role !== this.#role) {
       deps.log.info("role changed", { role, term });
       if (role !== "follower") this.#elections.add(1, { stage: role });
@@ -51,7 +51,7 @@ export class Leadership<R> {
     else this.#changes.add();
     this.#leaderId = leader;
     deps.log.info("leader changed", { leader: leader ?? "", term });
-    this.#requests.reads.again(); // the one that was asked may be gone
+    this.#requests.reads.again(); // Resend reads, since the old leader may be gone.
     this.#state.wake();
     for (const listener of this.#listeners) listener(leader);
   }
@@ -63,7 +63,7 @@ export class Leadership<R> {
     const to = target ?? this.#mostCaughtUp(voters.filter((member) => member !== id));
     if (to === undefined || raft.status().role !== "leader") return;
     input(this.#state, () => raft.transferLeadership(to));
-    // To a chosen member: until it is known to lead, for between the two leaders there is a moment with none.
+    // With an explicit target, keep waiting through the leaderless moment between the two leaders.
     const handingOver = () => {
       const { role, leader } = raft.status();
       return role === "leader" || (target !== undefined && leader === null);
@@ -73,7 +73,7 @@ export class Leadership<R> {
     }
   }
 
-  /** The core knows which member has most of the log; the one first in the list is as good as any when it does not. */
+  /** Returns the member with the highest match index, or the first one on a tie. */
   #mostCaughtUp(others: readonly string[]): string | undefined {
     const matchOf = (member: string) => this.#state.raft.progress(member)?.match ?? 0;
     return others.toSorted((a, b) => matchOf(b) - matchOf(a))[0];

@@ -1,30 +1,29 @@
-/** The largest command; one append frame holds it and its neighbours (raft's maxAppendBytes), peers buffer several. */
+/** The largest command. It must fit in one append frame, and a peer's buffer must hold several such frames. */
 export const maxCommandBytes = 8 * 1024 * 1024;
-/** Reads waiting for their index; beyond it they are refused. */
+/** The most reads that may wait for a read index. Further ones are rejected. */
 export const maxWaitingReads = 65_536;
-/** A proposal or read without an outcome after this many election timeouts, and after so long, is given up. */
+/** A proposal or read times out after this many election timeouts, but no sooner than `minRequestMs`. */
 export const requestTimeoutElections = 10;
 export const minRequestMs = 4_000;
-/** A leader whose disk has not answered for this many election timeouts falls silent, so that another one is elected. */
+/** A leader whose save hangs for this many election timeouts stops its heartbeats, so that another is elected. */
 export const stuckDiskElections = 3;
 /**
- * Applied entries after which a snapshot is due, if the log is also as big as the last snapshot. A snapshot writes the
- * whole state, so more often than this costs more than the replay it saves.
+ * A snapshot is due after this many applied entries, provided that the log is as large as the last snapshot. More
+ * frequent snapshots would cost more than the replay they save.
  */
 export const defaultSnapshotEntries = 20_000;
-/** The same in bytes, for large entries. */
+/** The log size in bytes at which a snapshot is due, for large entries. */
 export const snapshotLogBytes = 96 * 1024 * 1024;
 /**
- * Data of the newest log entries that stay in memory as they came, for followers that have not answered yet; as much again
- * is in the overflow's buffer. Little: an entry that goes before the second collection of the young generation costs the
- * collector nothing, while one that outlives it waits for a collection of the whole heap.
+ * The newest log data that stays in memory for followers that have not acknowledged it; the overflow buffers as much
+ * again. It is small so that entries die in V8's young generation instead of waiting for a major GC.
  */
 export const defaultLogResidentBytes = 256 * 1024;
-/** Share of `snapshotEntries` kept in memory behind a snapshot, so that a follower a little behind needs no snapshot. */
+/** The fraction of `snapshotEntries` kept after a snapshot, so that a slightly lagging follower needs no snapshot. */
 export const retainedShare = 0.5;
-/** Making a snapshot holds the event loop for about so long at a time. */
+/** Creating a snapshot blocks the event loop for about this long at a time. */
 export const snapshotTurnMs = 5;
-/** How often a running member moves its watermark up to its log. */
+/** How often a member advances its watermark to the end of its log. */
 export const watermarkIntervalMs = 250;
 /** A resting follower wakes when the leader has been silent for this many of its slow heartbeats. */
 export const missedRestBeats = 2;

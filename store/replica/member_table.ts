@@ -15,18 +15,18 @@ interface Applying {
   readonly requestTicks: number;
 }
 
-/** The members and their addresses, as of the applied log. The transport's peers follow it. */
+/** The members and their addresses as of the applied log. It keeps the transport's peers in sync. */
 export class MemberTable {
   readonly #id: string;
   readonly #config: ReplicaConfig;
   readonly #directory: Directory;
-  /** The addresses that this process was started with. Each holds until the log says that the member has moved. */
+  /** The addresses from the startup configuration. A logged address change replaces them. */
   readonly #given: Map<string, MemberAddresses>;
-  /** The log ended here when this process started. */
+  /** The last log index at startup. */
   readonly #restoredIndex: number;
   /** The configuration assumed for a snapshot that has none, because it was written before members could change. */
   readonly #first: Configuration;
-  /** This member was removed: the tick at which it stops. Until then it votes for those who stay. */
+  /** If this member was removed, the tick at which it stops. It keeps voting until then. */
   #leavingTick: number | null = null;
 
   constructor(config: ReplicaConfig, { restored, firstConfiguration }: Storage) {
@@ -52,8 +52,8 @@ export class MemberTable {
   }
 
   /**
-   * A machine knows where its own members listen, so that it can be stopped and started at another address. Of other
-   * machines its configuration may be stale. A unix socket in the log dates from the time before TLS.
+   * Chooses between a member's configured and logged addresses. The configuration wins for local members, which may
+   * restart at a new address, but may be stale for remote ones. A Unix socket in the log predates TLS and is ignored.
    */
   #addressesOf(id: string): MemberAddresses | undefined {
     const [given, logged] = [this.#given.get(id), this.#directory.addresses(id)];
@@ -68,31 +68,31 @@ export class MemberTable {
     return this.#directory.wasRemoved(member);
   }
 
-  /** This member was removed, and has stayed on for long enough. */
+  /** Whether this member was removed and its grace period is over. */
   hasLeft(tick: number): boolean {
     return this.#leavingTick !== null && tick >= this.#leavingTick;
   }
 
-  /** Returns the cluster's members as of this snapshot. @throws RangeError */
+  /** Returns the configuration stored in a snapshot. @throws RangeError */
   configurationIn(snapshot: Uint8Array): Configuration {
     return configurationIn(snapshot, this.#first);
   }
 
-  /** Takes over what a snapshot says. @return the machine's bytes @throws RangeError */
+  /** Loads the members from a snapshot, and returns the state machine's data. @throws RangeError */
   restore(snapshot: Uint8Array): Uint8Array {
     return this.#directory.restore(snapshot, this.#first);
   }
 
-  /** The part of a snapshot before the machine's bytes. */
+  /** Encodes the snapshot prefix, which precedes the state machine's data. */
   encode(): Uint8Array {
     return this.#directory.encode();
   }
 
-  /** Takes over a committed change. */
+  /** Applies a committed membership change. */
   apply({ index, data }: Entry, state: Applying): void {
     const before = this.#directory.configuration;
     const moved = this.#directory.apply(data);
-    // Newer than what this process was started with.
+    // An address change after startup overrides the configured address.
     if (moved !== null && index > this.#restoredIndex) this.#given.delete(moved);
     this.meet(state.transport);
     const now = this.#directory.configuration;
@@ -101,7 +101,7 @@ export class MemberTable {
     else if (membersOf(before).includes(this.#id)) this.#leavingTick = state.tick + state.requestTicks;
   }
 
-  /** Peers are the members, and those that this process was told of: a member that joins knows only them. */
+  /** Sets the transport's peers: the members, plus the configured ones, which are all that a joining member knows. */
   meet(transport: Transport): void {
     const ids = new Set([...membersOf(this.#directory.configuration), ...this.#given.keys()]);
     const peers = [...ids].flatMap((id) => {
@@ -113,7 +113,7 @@ export class MemberTable {
   }
 }
 
-/** The configuration before any entry: those that were named, or nobody for a member that joins. */
+/** Returns the initial configuration: the configured members, or none for a joining member. */
 export function configurationAtStart(config: ReplicaConfig): Configuration {
   return config.join === true ? noConfiguration : votersOnly(config.members.map((member) => member.id));
 }

@@ -5,9 +5,9 @@ import { alertTicks, missedRestBeats } from "./limits.ts";
 import { input, type ReplicaState } from "./state.ts";
 
 /**
- * When a member ticks. A leader with few requests rests: it ticks once in `rest.ticks`, and says so each time to its
- * followers, which then do not tick at all. Load, any trouble, or a client whose request is overdue wakes them
- * (docs/adr/0021). Raft's safety depends on no clock, so a mistake here costs time, never data.
+ * Schedules a member's ticks. A leader with few requests "rests" (goes quiescent): it ticks once per `rest.ticks` and
+ * tells its followers, which then stop ticking. Load, a fault or an overdue client request wakes them (docs/adr/0021).
+ * Raft's safety does not depend on clocks, so a bug here can only cause delays.
  */
 export class Pace {
   readonly #state: ReplicaState;
@@ -17,11 +17,11 @@ export class Pace {
   readonly #listeners = new Set<() => void>();
   #timer: Timer | null = null;
   #isResting = false;
-  /** When the ticks that are skipped began; null while none are. */
+  /** When tick skipping began, or null if no ticks are being skipped. */
   #skippedSinceMs: number | null = null;
-  /** Until a leader decides again whether to rest. */
+  /** The ticks until a leader next decides whether to rest. */
   #awakeTicks = 0;
-  /** Since it last decided. */
+  /** The number of requests since that decision was last made. */
   #requests = 0;
   /** When the leader was last heard. Kept only during a rest. */
   #heardMs = 0;
@@ -49,17 +49,17 @@ export class Pace {
     this.#timer?.cancel();
   }
 
-  /** A proposal or a read has come. */
+  /** Called for each proposal or read. */
   requested(): void {
     if (++this.#requests > (this.#state.config.timers.rest?.maxRequests ?? Infinity)) this.wake();
   }
 
-  /** A message has come from the leader. */
+  /** Called for each message from the leader. */
   heardLeader(): void {
     if (this.#isResting) this.#heardMs = this.#state.deps.clock.monotonic();
   }
 
-  /** `from` will be silent for so many ticks. */
+  /** Called when `from` announces that it will be silent for `ticks` ticks. */
   toldToRest(from: MemberId, ticks: number): void {
     const { raft, transport } = this.#state;
     if (raft.status().leader !== from) return transport.sendWake(from);
@@ -67,24 +67,24 @@ export class Pace {
     this.#rest(ticks, missedRestBeats * ticks);
   }
 
-  /** A client has waited for a response for `storeLimits.clientOverdueMs`: that counts as the leader's silence. */
+  /** Called when a client has waited `storeLimits.clientOverdueMs` for a response, which counts as leader silence. */
   overdue(): void {
     const { raft, config, deps } = this.#state;
     const { clientOverdueMs } = storeLimits;
     if (this.#isResting && deps.clock.monotonic() - this.#heardMs >= clientOverdueMs) {
-      // One more: without a rest, the silence would have begun at the heartbeat before the request.
+      // Add one tick: without resting, the silence would have begun at the heartbeat before the request.
       raft.leaderOverdue(Math.floor(clientOverdueMs / config.timers.tickMs) + 1);
     }
     this.alert();
   }
 
-  /** Wakes for long enough to learn how slow the machine is. */
+  /** Wakes up, and stays awake long enough for the adaptive timeouts to adjust. */
   alert(): void {
     this.wake();
     this.#awakeTicks = alertTicks;
   }
 
-  /** May be called from within the Ready loop and the transport: the next tick comes from a timer. */
+  /** Ends a rest. It is safe to call from the Ready loop and the transport, because the next tick runs from a timer. */
   wake(): void {
     const { raft, transport, config, deps, phase } = this.#state;
     if (!this.#isResting || phase === "stopped") return;
@@ -93,7 +93,7 @@ export class Pace {
     const { role, leader } = raft.status();
     if (role === "leader") transport.sendWake();
     else if (leader !== null) transport.sendWake(leader);
-    // Followers are woken together. If they also ticked together, a third of their elections would be split.
+    // Followers wake together, so stagger their ticks. Otherwise a third of their elections would split the vote.
     this.#schedule(role === "leader" ? 0 : deps.random.next());
     this.#setResting(false);
   }
@@ -124,7 +124,7 @@ export class Pace {
     this.#tickCore();
     if (rests) {
       this.#requests = 0;
-      this.#state.wake(); // first, so that the heartbeat leaves in the same write
+      this.#state.wake(); // Do this first, so that the heartbeat shares a write with the rest frame.
       transport.sendRest(rest.ticks);
       return this.#rest(rest.ticks, rest.ticks);
     }
@@ -143,7 +143,7 @@ export class Pace {
     this.#setResting(true);
   }
 
-  /** Bounded, so that a stall of this member is not held against its peers and requests. */
+  /** Returns the skipped ticks, capped so that a local stall does not time out peers and requests. */
   #takeSkipped(): number {
     const { config: { timers }, deps } = this.#state;
     if (this.#skippedSinceMs === null) return 0;

@@ -20,7 +20,9 @@ export interface ReadyLoopParts<R> {
   readonly snapshots: OwnSnapshots<R>;
 }
 
-/** Does what the core says must happen: sends, applies, answers, persists. One write to the log at a time. */
+/**
+ * Executes the core's Ready output: sends messages, applies entries, completes reads and persists, one save at a time.
+ */
 export class ReadyLoop<R> {
   readonly #state: ReplicaState;
   readonly #machine: Machine<R>;
@@ -30,7 +32,7 @@ export class ReadyLoop<R> {
   readonly #snapshots: OwnSnapshots<R>;
   readonly #persistSeconds: Pick<Histogram, "observe">;
   #wakePending = false;
-  /** More is committed than was applied in this turn. */
+  /** Whether committed entries remain to be applied in a later turn. */
   #backlog = false;
   /** The ticks that the current save has taken; null if none is under way. */
   #savingTicks: number | null = null;
@@ -42,7 +44,7 @@ export class ReadyLoop<R> {
     this.#applier = applier;
     this.#leadership = leadership;
     this.#snapshots = snapshots;
-    // etcd's name; its bounds begin at a millisecond, and a good disk takes less.
+    // etcd's metric name, with extra buckets below its 1 ms minimum for fast disks.
     this.#persistSeconds = state.deps.metrics.histogram(
       "etcd_disk_wal_fsync_duration_seconds",
       "Time from handing a save to the log until it was durable.",
@@ -54,14 +56,16 @@ export class ReadyLoop<R> {
     return this.#backlog;
   }
 
-  /** A leader whose disk hangs must fall silent, or it would hold on to leadership and commit nothing. */
+  /**
+   * Ticks the core, unless a save hangs: a leader with a stuck disk must stop its heartbeats, so that it is replaced.
+   */
   tickCore(): void {
     const { raft, config } = this.#state;
     if (this.#savingTicks !== null && ++this.#savingTicks > stuckDiskElections * config.timers.electionTicks) return;
     raft.tick();
   }
 
-  /** One pump a turn, after all that the turn brings: that is what groups proposals, acks and syncs. */
+  /** Schedules one pump after the current turn's inputs, which batches proposals, acknowledgements and fsyncs. */
   wake(): void {
     if (this.#wakePending || this.#state.phase === "stopped") return;
     this.#wakePending = true;
@@ -74,7 +78,7 @@ export class ReadyLoop<R> {
   pump(): void {
     if (this.#state.phase === "stopped") return;
     try {
-      // Until the core has nothing more that can be done in this turn; a long backlog lets messages through in between.
+      // Run until the core is idle, but yield during a long backlog so that messages are still handled.
       while (this.#pumpOnce()) {
         if (this.#backlog) return void this.#state.deps.timers.schedule(0, () => this.pump());
       }
@@ -84,15 +88,15 @@ export class ReadyLoop<R> {
   }
 
   /**
-   * The order of these lines is the durability argument; the simulator may crash us between any two.
-   * @return whether there may be more to do
+   * Processes one Ready, and returns whether there may be more. Durability depends on the order of these steps, and the
+   * simulator may crash between any two.
    */
   #pumpOnce(): boolean {
     const { raft, transport } = this.#state;
     this.#requests.askForIndex();
     raft.wantCommits(this.#machine.watched ?? true);
     const ready = raft.ready();
-    transport.send(ready.messages); // a leader's appends: safe beside its own write (thesis §10.2.1)
+    transport.send(ready.messages); // A leader may send appends in parallel with its own write (thesis §10.2.1).
     this.#applier.apply(ready.committed);
     this.#backlog = ready.committed.length >= raftLimits.maxApplyEntries;
     for (const { context, index } of ready.reads) {
@@ -103,7 +107,7 @@ export class ReadyLoop<R> {
       const { save } = ready;
       if (save.hardState !== null) void this.#persist(save);
       else {
-        raft.advance(save); // nothing to write: only answers that repeat what is durable already
+        raft.advance(save); // Nothing to write: the messages only confirm durable state.
         transport.send(save.messages);
         return true;
       }
@@ -128,11 +132,11 @@ export class ReadyLoop<R> {
       const { tickMs, electionTicks } = this.#state.config.timers;
       this.#persistSeconds.observe(tookMs / 1000);
       if (tookMs > tickMs * electionTicks) deps.log.warn("the disk was slow", { tookMs: Math.round(tookMs) });
-      if (save.snapshot !== null) this.#applier.install(save.snapshot); // its mark went with the save
+      if (save.snapshot !== null) this.#applier.install(save.snapshot); // This save included its WAL mark.
       raft.advance(save);
       this.#snapshots.logMoved();
       failpoint("beforeSend");
-      transport.send(save.messages); // a vote or an ack must not outlive a crash that forgets it
+      transport.send(save.messages); // Votes and acknowledgements are sent only once durable.
       failpoint("afterSend");
     } catch (error) {
       return fail(error);

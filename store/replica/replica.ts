@@ -26,7 +26,7 @@ const routineMessages: ReadonlySet<Message["kind"]> = new Set(
   ["append", "appendAccepted", "commit", "heartbeat", "heartbeatAnswer", "readIndex", "readIndexAnswer"] as const,
 );
 
-/** Restores the newest snapshot, replays the log, joins the others. */
+/** Starts a replica: restores the newest snapshot, replays the log and connects to the peers. */
 export async function startReplica<R>(
   config: ReplicaConfig,
   machine: Machine<R>,
@@ -54,7 +54,7 @@ export async function startReplica<R>(
   return replica;
 }
 
-/** From start to stop: puts the parts together, takes what comes from outside, and lets everything go. */
+/** Wires a replica's parts together, handles external input and manages its lifecycle. */
 class RunningReplica<R> implements Replica<R> {
   readonly failed: Promise<Error>;
   readonly #settleFailed: (error: Error) => void;
@@ -154,15 +154,18 @@ class RunningReplica<R> implements Replica<R> {
       await storage.wal.close();
       throw error;
     }
-    this.#loop.pump(); // first what is committed: it may say who belongs to the cluster
+    this.#loop.pump(); // Apply the committed entries first, since they may change the membership.
     while (this.#loop.backlog && this.#state.phase === "running") await deps.timers.sleep(1);
     const { voters, outgoing } = raft.status().configuration;
-    if (voters.length === 1 && outgoing.length === 0) raft.campaign(); // nobody to wait for
+    if (voters.length === 1 && outgoing.length === 0) raft.campaign(); // A single voter need not wait for a timeout.
     this.#loop.pump();
     this.#pace.start();
   }
 
-  /** A frame of its own for each start, before any vote: every copy of the log from an earlier run then ends too early. */
+  /**
+   * Appends a WAL frame and records it in the watermark before any vote, so that a rollback to an older log is
+   * detected.
+   */
   async #openWatermark(): Promise<void> {
     const { config, deps, storage: { wal, restored } } = this.#state;
     if (config.watermark === undefined) return;
@@ -191,7 +194,7 @@ class RunningReplica<R> implements Replica<R> {
     else if (message.from === raft.status().leader) this.#pace.heardLeader();
   }
 
-  /** Every change of a connection ends a rest. */
+  /** Notifies the core of a connection change, which also ends a rest. */
   #connectionChanged(tellCore: () => void): void {
     input(this.#state, () => {
       tellCore();
@@ -203,7 +206,7 @@ class RunningReplica<R> implements Replica<R> {
     throw removed(this.#state.config.id, "go on");
   }
 
-  // ---- what the replica is asked for --------------------------------------------------------------------------
+  // ---- requests ---------------------------------------------------------------------------------------------------
 
   propose(command: Uint8Array, onAppended?: (index: number, term: number) => void): Promise<R> {
     this.#pace.requested();
@@ -296,7 +299,7 @@ class RunningReplica<R> implements Replica<R> {
     return () => void this.#noteListeners.delete(listener);
   }
 
-  // ---- the end ------------------------------------------------------------------------------------------------
+  // ---- shutdown ---------------------------------------------------------------------------------------------------
 
   async stop(): Promise<void> {
     if (this.#state.phase !== "running") return;
@@ -312,7 +315,7 @@ class RunningReplica<R> implements Replica<R> {
     const isLost = error instanceof LostLogError && this.#watermark !== null;
     const released = this.#release(error.message, isLost);
     if (!isLost) return this.#settleFailed(error);
-    // Only once the watermark says so: the process ends on this, and the next one must refuse to start.
+    // Fail only after the watermark records the loss, because the process then exits and must not be able to restart.
     const message = `Cannot use the log at ${this.#state.config.dataDirectory}: ${error.message}`;
     void released.then(() => this.#settleFailed(new StoreError("Corrupt", message)));
   }
@@ -324,7 +327,7 @@ class RunningReplica<R> implements Replica<R> {
     this.#snapshots.logMoved();
     this.#requests.failAll(why);
     await transport.close();
-    await storage.wal.close().catch(() => {}); // the disk may be what failed
+    await storage.wal.close().catch(() => {}); // The disk may be the cause of the failure.
     const watermark = this.#watermark;
     this.#watermark = null;
     await watermark?.close(isLost ? lostForGood : storage.wal.lastFrame);

@@ -13,7 +13,7 @@ export class Requests<R> {
   readonly proposals = new ProposalWaiters<R | typeof changed>();
   readonly reads = new ReadWaiters();
   readonly #state: ReplicaState;
-  /** One for all turns of the loop. */
+  /** Created once, to avoid allocating a closure in every turn of the loop. */
   readonly #askRaft = (context: number): boolean => this.#state.raft.readIndex(context);
 
   constructor(state: ReplicaState) {
@@ -67,13 +67,13 @@ export class Requests<R> {
     return this.#state.tick + this.#state.requestTicks;
   }
 
-  /** Puts the question that the waiting reads share, if there are any and none is out. */
+  /** Sends one ReadIndex request for all waiting reads, unless one is already in flight. */
   askForIndex(): void {
     const { tick, config } = this.#state;
     this.reads.ask(tick, 4 * config.timers.heartbeatTicks, this.#askRaft);
   }
 
-  /** Gives up what has waited for too long. */
+  /** Fails the requests that have timed out. */
   tick(nowTick: number): void {
     this.proposals.expire(nowTick);
     this.reads.tick(nowTick);

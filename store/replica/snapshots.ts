@@ -4,19 +4,19 @@ import { defaultSnapshotEntries, retainedShare, snapshotLogBytes, snapshotTurnMs
 import type { ReplicaState } from "./state.ts";
 import type { Machine, MachineSnapshot } from "./types.ts";
 
-/** This member's own snapshots of its machine, so that the log may be cut: when one is due, and each step of taking it. */
+/** Decides when this member snapshots its state machine, takes the snapshot, and truncates the log. */
 export class OwnSnapshots<R> {
   readonly #state: ReplicaState;
   readonly #machine: Machine<R>;
-  /** The disk had no space for one. */
+  /** Called when the disk has no space for a snapshot. */
   readonly #onNoSpace: () => void;
   readonly #snapshotEntries: number;
   #underWay = false;
-  /** Settles with the newest one; never rejects. */
+  /** Resolves when the latest snapshot attempt ends. It never rejects. */
   #taken: Promise<void> = Promise.resolve();
-  /** Read part by part, until a snapshot from the leader overtakes it. */
+  /** The snapshot being written. A snapshot from the leader aborts it. */
   #taking: MachineSnapshot | null = null;
-  /** The snapshot under way waits until the log on this disk has reached it. */
+  /** Wakes the current snapshot, which waits for the local log to be durable up to its index. */
   #onStable: (() => void) | null = null;
   #entriesSince = 0;
   #bytesSince = 0;
@@ -34,31 +34,28 @@ export class OwnSnapshots<R> {
     return this.#state.phase === "stopped";
   }
 
-  /** So much of the log was applied. */
+  /** Records that entries were applied. */
   logGrew(entries: number, bytes: number): void {
     this.#entriesSince += entries;
     this.#bytesSince += bytes;
   }
 
-  /** Snapshots cost what the state weighs, so the log must weigh as much before the next one is due. */
+  /** Starts a snapshot if one is due. To amortize its cost, the log must be at least as large as the last snapshot. */
   takeIfDue(): void {
     const isLong = this.#entriesSince >= this.#snapshotEntries || this.#bytesSince >= snapshotLogBytes;
     const due = isLong && this.#bytesSince >= this.#lastBytes;
     if (due && !this.#underWay) this.#taken = this.#take();
   }
 
-  /**
-   * Due or not, unless nothing was applied since the last one; and the log keeps no more files than it needs. Resolves when
-   * all is done, or cannot be.
-   */
+  /** Takes a snapshot unless nothing was applied since the last one, and deletes recycled WAL segments. */
   async takeNow(): Promise<void> {
-    await this.#taken; // its entries may be older than what the caller has in mind
+    await this.#taken; // A snapshot in progress may predate this call.
     if (this.#stopped || this.#underWay) return;
     if (this.#entriesSince > 0) await (this.#taken = this.#take());
     if (!this.#stopped) await this.#state.storage.wal.dropRecycled().catch(this.#state.fail);
   }
 
-  /** A snapshot from the leader, of so many bytes, is about to replace what one under way describes. */
+  /** Aborts the current snapshot, because one of `bytes` bytes from the leader is about to replace the state. */
   overtaken(bytes: number): void {
     this.#taking?.close();
     this.#taking = null;
@@ -71,12 +68,12 @@ export class OwnSnapshots<R> {
     this.#bytesSince = 0;
   }
 
-  /** More of the log is on the disk, or nothing will be any more: a snapshot that waits for it looks again. */
+  /** Called when more of the log is durable or the member stops, to wake a waiting snapshot. */
   logMoved(): void {
     this.#onStable?.();
   }
 
-  /** Older snapshots and segments may go once the mark of the newest is in the log, never before. */
+  /** Deletes older snapshots and segments. Call it only after the mark of `newest` is in the log. */
   async prune(newest: SnapshotPoint): Promise<void> {
     const { snapshots, wal } = this.#state.storage;
     const keep = await snapshots.prune(newest);
@@ -94,7 +91,7 @@ export class OwnSnapshots<R> {
       this.#taking = snapshot;
       this.#startCounting();
       try {
-        if (!await this.#wrote(point, members, snapshot)) return;
+        if (!await this.#tryWrite(point, members, snapshot)) return;
       } finally {
         snapshot.close();
       }
@@ -118,8 +115,8 @@ export class OwnSnapshots<R> {
     return term === null ? { index: appliedIndex, term: appliedTerm } : { index: behind, term };
   }
 
-  /** Heartbeats go out in between, however slowly the parts come. */
-  async *#paced(members: Uint8Array, snapshot: MachineSnapshot): AsyncGenerator<Uint8Array> {
+  /** Yields the snapshot's parts, pausing regularly so that heartbeats are still sent. */
+  async *#pacedParts(members: Uint8Array, snapshot: MachineSnapshot): AsyncGenerator<Uint8Array> {
     const { clock, timers } = this.#state.deps;
     yield members;
     let since = clock.monotonic();
@@ -131,19 +128,19 @@ export class OwnSnapshots<R> {
     }
   }
 
-  /** False: the disk is full. The log has what the snapshot would have; the next one is tried as usual. */
-  async #wrote(point: SnapshotPoint, members: Uint8Array, snapshot: MachineSnapshot): Promise<boolean> {
+  /** Writes the snapshot file. Returns false if it was aborted or the disk is full; the log still has all the data. */
+  async #tryWrite(point: SnapshotPoint, members: Uint8Array, snapshot: MachineSnapshot): Promise<boolean> {
     try {
-      this.#lastBytes = await this.#state.storage.snapshots.write(point, this.#paced(members, snapshot));
+      this.#lastBytes = await this.#state.storage.snapshots.write(point, this.#pacedParts(members, snapshot));
       return true;
     } catch (error) {
-      if (this.#taking !== snapshot) { // overtaken
+      if (this.#taking !== snapshot) { // A snapshot from the leader aborted it.
         this.#underWay = false;
         return false;
       }
       if (!(error instanceof DiskError && error.kind === "noSpace")) throw error;
       this.#state.deps.log.warn("no space for a snapshot");
-      await this.#state.storage.wal.dropRecycled(); // for the next one
+      await this.#state.storage.wal.dropRecycled(); // Free space for the next attempt.
       this.#underWay = false;
       this.#onNoSpace();
       return false;
@@ -151,8 +148,8 @@ export class OwnSnapshots<R> {
   }
 
   /**
-   * The applied state may be ahead of this disk, but a snapshot's mark must find the entries before it in the log.
-   * @return false when the member has stopped
+   * Waits until the log is durable up to `index`, which a snapshot's mark requires. Applying can run ahead of the disk.
+   * @return false if the member has stopped
    */
   async #stableUpTo(index: number): Promise<boolean> {
     while (this.#state.raft.status().stable < index) {

@@ -12,26 +12,26 @@ export interface ReplicaState {
   readonly raft: RaftCore;
   readonly transport: Transport;
   readonly memberTable: MemberTable;
-  /** After so many a proposal or a read without an outcome is given up. */
+  /** The timeout of proposals and reads, in ticks. */
   readonly requestTicks: number;
   readonly failpoint: (name: FailpointName) => void;
   readonly without: ReplicaRule | null;
 
-  /** Once stopped, nothing goes in or out any more: whoever comes back from waiting looks here. */
+  /** Once `stopped`, no input or output is processed. Check it after every await. */
   phase: "running" | "stopping" | "stopped";
   /** The number of ticks in this process's life. */
   tick: number;
-  /** The newest entry that the machine has applied, alone or by a snapshot. */
+  /** The last entry that was applied, directly or through a snapshot. */
   appliedIndex: number;
   appliedTerm: number;
 
-  /** There may be something to do: runs the Ready loop once, after all that this turn brings. */
+  /** Schedules one run of the Ready loop after the current turn's inputs. */
   readonly wake: () => void;
-  /** The disk failed or a bug showed: nothing that is known can be trusted any more, so the member is stopping. */
+  /** Stops the member after a disk failure or a bug, since its state can no longer be trusted. */
   readonly fail: (error: unknown) => void;
 }
 
-/** Every input goes through here: a bug in the core stops the member instead of being lost in a callback. */
+/** Runs one input to the core, so that an exception stops the member instead of being lost in a callback. */
 export function input(state: ReplicaState, step: () => void): void {
   if (state.phase === "stopped") return;
   try {

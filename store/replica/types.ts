@@ -6,21 +6,21 @@ import type { RouteConfig } from "../routes.ts";
 import type { ClusterMember } from "../types.ts";
 import type { WatermarkConfig } from "../wal/watermark.ts";
 
-/** The replicated state machine: deterministic, synchronous. Index and term of snapshots are the replica's affair. */
+/** A deterministic, synchronous state machine. The replica tracks the index and term of its snapshots. */
 export interface Machine<R> {
-  /** @param index the command's place in the log, the same on every member; each is applied once and in order */
+  /** Applies the command at log position `index`. Each command is applied once and in order. */
   apply(index: number, command: Uint8Array): R;
-  /** The whole state as of now: what is applied afterwards is not in it, though its parts are made later. */
+  /** Returns a point-in-time snapshot, which later commands do not affect even though it is encoded lazily. */
   snapshot(): MachineSnapshot;
   restore(snapshot: Uint8Array): void;
-  /** Someone waits for what is applied here. Absent: always. Otherwise it may come a heartbeat later (docs/adr/0020). */
+  /** Whether commits are needed promptly (default true). If not, they may be a heartbeat late (docs/adr/0020). */
   readonly watched?: boolean;
 }
 
 export interface MachineSnapshot {
-  /** Once; throws when it was closed in between. */
+  /** Yields the encoded parts. It can be called only once, and throws if the snapshot is closed meanwhile. */
   parts(): Iterable<Uint8Array>;
-  /** It may be forgotten; idempotent. */
+  /** Releases the snapshot. Idempotent. */
   close(): void;
 }
 
@@ -28,9 +28,12 @@ export interface ReplicaTimers {
   readonly tickMs: number;
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
-  /** Followers that the quorum does not need get one append a tick. For members that share a machine. */
+  /** Sends followers outside the quorum only one append per tick. It is meant for members that share a machine. */
   readonly batchesAppends?: boolean;
-  /** A leader that gets at most `maxRequests` in `ticks` (255 at most) beats once in that time. Absent: it never rests. */
+  /**
+   * Enables quiescence: with at most `maxRequests` per `ticks` (up to 255), the leader sends one heartbeat in that
+   * time.
+   */
   readonly rest?: { readonly ticks: number; readonly maxRequests: number };
 }
 
@@ -38,17 +41,17 @@ export interface ReplicaConfig extends RouteConfig {
   readonly id: string;
   /** Identifies the store: logs and peers with another id are refused. */
   readonly clusterId: string;
-  /** The stores that this one has replaced by a recovery or a restore. Their members are told to stop. */
+  /** The stores that this one replaced through a recovery or restore. Their members are told to stop. */
   readonly formerClusterIds?: readonly string[] | undefined;
   /**
-   * The members' published addresses. With `tls`, a TCP address in the log wins for a member of another machine, and a
-   * member's certificate must have its id as the common name. When the data directory is new and `join` is not set
-   * they are also who belongs to the cluster: then the same on every member.
+   * The members' published addresses. With `tls`, a TCP address in the log overrides that of a remote member, and each
+   * certificate's common name must be the member's ID. For a new data directory without `join`, this is also the
+   * initial configuration and must be identical on every member.
    */
   readonly members: readonly { readonly id: string; readonly peerAddress: Address; readonly clientAddress: Address }[];
   /** Members whose address in `members` is newer than the log's. Without it, no quorum could form after all have moved. */
   readonly movedMembers?: readonly string[];
-  /** A new data directory belongs to a member that was, or will be, added to a running cluster. */
+  /** Whether a new data directory joins a running cluster, instead of bootstrapping one. */
   readonly join?: boolean;
   readonly dataDirectory: string;
   /** Makes the member refuse to start from a log that was lost or rolled back. */
@@ -56,9 +59,9 @@ export interface ReplicaConfig extends RouteConfig {
   readonly timers: ReplicaTimers;
   /** Applied entries between snapshots. */
   readonly snapshotEntries?: number;
-  /** A segment of the log is filled with zeros before it is written. Default 16 MiB. */
+  /** The size of a preallocated WAL segment. Default 16 MiB. */
   readonly segmentBytes?: number;
-  /** Where the older part of the log lies, beside the log itself; the caller's to clear in the end. Absent: in memory. */
+  /** Spill storage for older log entries, which the caller must clear at the end. Without it they stay in memory. */
   readonly logOverflow?: Overflow;
   /** How much data of the newest log entries stays in memory; older ones are on disk. Default 256 KiB. */
   readonly logResidentBytes?: number;
@@ -66,7 +69,7 @@ export interface ReplicaConfig extends RouteConfig {
 
 export type ReplicaDeps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "network" | "log" | "metrics">;
 
-/** Places where a crash is interesting. */
+/** The points at which tests can inject a crash. */
 export type FailpointName =
   | "beforePersist"
   | "afterSnapshotFile"
@@ -79,15 +82,17 @@ export type FailpointName =
 
 /** Only tests pass this. */
 export interface ReplicaTesting {
-  /** Called at each boundary; may crash the simulated host. */
+  /** Called at each failpoint. It may crash the simulated host. */
   readonly failpoint?: (name: FailpointName) => void;
-  /** Makes the core, perhaps one that is wrong on purpose. */
+  /** Creates the Raft core, so that tests can substitute a buggy one. */
   readonly createRaft?: (config: RaftConfig) => RaftCore;
-  /** A rule to break: mutants, which prove that the checkers check. */
+  /** A rule to disable, for mutation tests of the checkers. */
   readonly without?: ReplicaRule;
 }
 
-/** `markSnapshots`: a snapshot counts with its mark in the log. `snapshotAtApplied`: it says which entry it ends with. */
+/**
+ * `markSnapshots` writes a WAL mark for each snapshot. `snapshotAtApplied` labels a snapshot with the applied index.
+ */
 export type ReplicaRule = "markSnapshots" | "snapshotAtApplied";
 
 export interface ReplicaStatus extends RaftStatus {
@@ -101,9 +106,9 @@ export interface ReplicaStatus extends RaftStatus {
 
 export interface Replica<R> {
   /**
-   * Resolves with the machine's result once committed and applied here. Leader only.
-   * @param onAppended hears which entry of the log the command became, if it became one
-   * @throws StoreError NotLeader or NoLeader (not taken, safe to try elsewhere), Unavailable (unknown), TooLarge
+   * Resolves with the command's result once it is committed and applied locally. Leader only.
+   * @param onAppended called with the entry's position if the command is appended
+   * @throws StoreError NotLeader or NoLeader (safe to retry elsewhere), Unavailable (outcome unknown), TooLarge
    */
   propose(command: Uint8Array, onAppended?: (index: number, term: number) => void): Promise<R>;
   /**
@@ -112,42 +117,43 @@ export interface Replica<R> {
    */
   readIndex(): Promise<void>;
   /**
-   * Resolves once the configuration after `changes` is committed and in force here; a joint one is left by itself later.
-   * Leader only. @param context see Directory
-   * @throws StoreError as `propose`, and InvalidArgument for changes that leave no voter
+   * Resolves once the new configuration is committed and applied locally. A joint one is left automatically. Leader
+   * only.
+   * @param context the encoded DirectoryChange
+   * @throws StoreError like `propose`, or InvalidArgument if no voter would remain
    */
   change(changes: readonly ConfigurationChange[], context: Uint8Array): Promise<void>;
   /** Returns the cluster's members, as far as this member has applied the log. */
   members(): readonly ClusterMember[];
-  /** This member can talk to the other one. */
+  /** Whether this member is connected to `member`. */
   connected(member: string): boolean;
-  /** Leader: the last index that the other member surely has; 0 when unknown. */
+  /** Returns a follower's match index on the leader, or 0 if it is unknown. */
   matchOf(member: string): number;
   status(): ReplicaStatus;
-  /** Takes a snapshot now, due or not; resolves when the log is cut behind it, or when the disk has no space for it. */
+  /** Takes a snapshot now. Resolves when the log is truncated, or when the disk turns out to be full. */
   snapshot(): Promise<void>;
-  /** The machine has just become watched. */
+  /** Called when the state machine gets its first watch. */
   watched(): void;
-  /** Called when the leader changes, with null when it is lost. @return unsubscribes */
+  /** Subscribes to leader changes; null means no leader. Returns a function that unsubscribes. */
   onLeaderChange(listener: (leaderId: string | null) => void): () => void;
-  /** Heartbeats are slow, so a silent leader is noticed late unless a client says that it is `overdue`. */
+  /** Whether the member is quiescent. It then notices a dead leader late, unless a client reports `overdue`. */
   isResting(): boolean;
-  /** Called when a rest begins or ends. @return unsubscribes */
+  /** Subscribes to changes of `isResting`. Returns a function that unsubscribes. */
   onRestChange(listener: () => void): () => void;
-  /** A client's request has had no response for `storeLimits.clientOverdueMs`. */
+  /** Called when a client's request has had no response for `storeLimits.clientOverdueMs`. */
   overdue(): void;
-  /** Called when something could not be written for want of space, and the member goes on. @return unsubscribes */
+  /** Subscribes to non-fatal ENOSPC errors. Returns a function that unsubscribes. */
   onDiskFull(listener: () => void): () => void;
   /** Whether the log can grow. */
   hasSpace(): Promise<boolean>;
-  /** Says something short to another member, past the log. It may get lost. */
+  /** Sends a short, best-effort message to another member, bypassing the log. */
   tell(member: string, note: Uint8Array): void;
-  /** Called with what another member told this one. @return unsubscribes */
+  /** Subscribes to the messages that peers send with `tell`. Returns a function that unsubscribes. */
   onTold(listener: (from: string, note: Uint8Array) => void): () => void;
-  /** Asks the leader (this member) to hand over; resolves when it has or when it did not work in time. */
+  /** Transfers leadership away from this member. Resolves when that is done or has timed out. */
   transferLeadership(target?: string): Promise<void>;
-  /** Settles, with the reason, when the member stopped itself: its disk failed or a bug showed. Restart it. */
+  /** Resolves with the error if the member stops itself after a disk failure or a bug. It must then be restarted. */
   readonly failed: Promise<Error>;
-  /** Hands leadership over, then lets everything go. Idempotent. */
+  /** Transfers leadership, then releases all resources. Idempotent. */
   stop(): Promise<void>;
 }

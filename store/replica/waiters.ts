@@ -8,8 +8,8 @@ interface Proposal<R> {
 }
 
 /**
- * Proposals waiting for their entry. The key is the entry's (index, term): by the Log Matching property (Raft paper §5.3)
- * no other command can ever bear both, so another member's entry never resolves one of ours.
+ * The proposals that wait for their entry to be applied. By Log Matching (paper §5.3), (index, term) identifies an
+ * entry uniquely, so another member's entry never resolves one of ours.
  */
 export class ProposalWaiters<R> {
   readonly #byIndex = new Map<number, Proposal<R>>();
@@ -19,13 +19,13 @@ export class ProposalWaiters<R> {
   }
 
   add(index: number, proposal: Proposal<R>): void {
-    // Our log was cut below it since; but of five members another two may still hold the entry, and one of them may yet
-    // lead and commit it (paper figure 8). Only an *applied* entry of another term says that it never will be.
+    // An earlier proposal at this index was truncated from our log, but its outcome is unknown: another member may
+    // still have the entry and commit it (paper figure 8). Only applying a different entry here would rule that out.
     this.#byIndex.get(index)?.reject(unknown("a newer leader cut the log"));
     this.#byIndex.set(index, proposal);
   }
 
-  /** The entry at `index` was applied; `result` is null for one that is no command. */
+  /** Settles the proposal at `index`. `result` is null if the applied entry was not a command. */
   applied(index: number, term: number, result: { readonly value: R } | null): void {
     const proposal = this.#byIndex.get(index);
     if (proposal === undefined) return;
@@ -34,7 +34,7 @@ export class ProposalWaiters<R> {
     else proposal.reject(replaced());
   }
 
-  /** A snapshot covers `index` and all before it: what became of the entries cannot be known. */
+  /** Rejects the proposals up to `index`, whose outcome is unknown because a snapshot replaced their entries. */
   covered(index: number): void {
     for (const [at, proposal] of this.#byIndex) {
       if (at > index) continue;
@@ -43,7 +43,7 @@ export class ProposalWaiters<R> {
     }
   }
 
-  /** Leadership ended: the next leader may still commit them, but soon or never. */
+  /** Shortens the timeouts when leadership is lost, since the next leader commits these entries soon or never. */
   shortenDeadlines(deadlineTick: number): void {
     for (const proposal of this.#byIndex.values()) {
       proposal.deadlineTick = Math.min(proposal.deadlineTick, deadlineTick);
@@ -79,14 +79,14 @@ interface ReadWaiter {
 }
 
 /**
- * Reads on their way to an index and then to its being applied. One question to the leader is out at a time; reads that
- * come meanwhile share the next one, since an index is good only for reads that came before it was asked for.
+ * The reads that wait for a read index and then for it to be applied. One ReadIndex request is in flight at a time.
+ * Reads that arrive meanwhile share the next one, since an index is only valid for reads that preceded its request.
  */
 export class ReadWaiters {
-  /** Not yet asked for. */
+  /** Reads for which no index has been requested yet. */
   #queued: ReadWaiter[] = [];
   #asked: { context: number; readonly waiters: ReadWaiter[]; retryTick: number } | null = null;
-  /** Index known, not yet applied. */
+  /** Reads whose index is known but not yet applied. */
   #confirmed: { readonly index: number; readonly waiters: readonly ReadWaiter[] }[] = [];
   #nextContext = 1;
   #size = 0;
@@ -100,7 +100,7 @@ export class ReadWaiters {
     this.#size++;
   }
 
-  /** @param ask puts the question; false when nobody can be asked now */
+  /** Requests an index for the queued reads through `ask`, which returns false if it cannot be sent now. */
   ask(nowTick: number, retryTicks: number, ask: (context: number) => boolean): void {
     if (this.#asked !== null || this.#queued.length === 0) return;
     const context = this.#nextContext++;
@@ -109,7 +109,7 @@ export class ReadWaiters {
     this.#queued = [];
   }
 
-  /** The question may be lost: put it again, with those that came since. */
+  /** Requeues the reads of the request in flight, which may have been lost. */
   again(): void {
     if (this.#asked === null) return;
     this.#queued = [...this.#asked.waiters, ...this.#queued];
@@ -117,7 +117,7 @@ export class ReadWaiters {
   }
 
   answered(context: number, index: number, appliedIndex: number): void {
-    if (this.#asked?.context !== context) return; // an older question's; its readers asked again
+    if (this.#asked?.context !== context) return; // A stale response; its reads were requeued.
     this.#confirmed.push({ index, waiters: this.#asked.waiters });
     this.#asked = null;
     this.applied(appliedIndex);

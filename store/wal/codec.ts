@@ -6,18 +6,17 @@ import { readConfiguration, writeConfiguration } from "../raft/configuration.ts"
 import type { Configuration, Entry, HardState, SnapshotPoint } from "../raft/messages.ts";
 
 /**
- * The log on disk is a chain of frames. One frame is one durable save, so a crash keeps or loses it whole, and a frame
- * is written only after the one before it was synced. That tells a torn write from rot: a bad frame with a good one
- * behind it had been synced once.
+ * The WAL is a chain of frames. Each frame is one save, which a crash keeps or loses whole, and is written only after
+ * the previous one is synced. So a bad frame followed by a good one is corruption, not a torn write.
  *
  *     0 magic u32 | 4 payload length u32 | 8 sequence float64 | 16 previous checksum u32 | 20 checksum u32 | payload | 0..
  *
- * The checksum (CRC-32) covers the first 20 bytes and the payload, hence the chain. Frames start at multiples of 8, so
- * that a header's first 8 bytes never straddle two sectors. The rest of a segment is zeros, or what the segment held in a
- * former life: frames with lower numbers, whole or in part.
+ * The CRC-32 covers the first 20 bytes and the payload, which chains the frames. Frames start at multiples of 8, so a
+ * header's first 8 bytes never straddle two sectors. The rest of a segment is zeros or, if it was recycled, old frames
+ * with lower sequence numbers.
  */
 const magic = 0x53577232; // "SWr2"
-/** "SWr1": as now, with a CRC-32C. Read, no longer written. */
+/** "SWr1", the legacy format with a CRC-32C. It is only read. */
 const magicCrc32c = 0x53577231;
 const headerBytes = 24;
 const alignment = 8;
@@ -32,12 +31,12 @@ export type WalRecord =
   | { readonly kind: "segmentStart"; readonly start: SegmentStart }
   | { readonly kind: "hardState"; readonly hardState: HardState }
   | { readonly kind: "entries"; readonly entries: readonly Entry[] }
-  /** A snapshot of this point is complete on disk. */
+  /** Records that the snapshot at this point is complete on disk. */
   | { readonly kind: "snapshotMark"; readonly point: SnapshotPoint }
-  /** In the first segment: who belonged to the cluster before any entry. Later ones are in entries and snapshots. */
+  /** The initial configuration, stored in the first segment. Later ones are in entries and snapshots. */
   | { readonly kind: "configuration"; readonly configuration: Configuration };
 
-/** Where the chain stands: the last frame's number and checksum. */
+/** The sequence number and checksum of the last frame. */
 export interface ChainPoint {
   readonly sequence: number;
   readonly checksum: number;
@@ -45,10 +44,7 @@ export interface ChainPoint {
 
 export const chainStart: ChainPoint = { sequence: 0, checksum: 0 };
 
-/**
- * @param writer to use again, with what it gave out before
- * @return the frame, padded, and the chain after it
- */
+/** Returns the padded frame and the new chain position. Reusing `writer` overwrites its previous result. */
 export function encodeFrame(
   chain: ChainPoint,
   records: readonly WalRecord[],
@@ -140,12 +136,12 @@ interface FrameAt {
   readonly sequence: number;
   readonly previousChecksum: number;
   readonly checksum: number;
-  /** Offset behind the frame and its padding. */
+  /** The offset after the frame and its padding. */
   readonly end: number;
   readonly payload: Uint8Array;
 }
 
-/** The frame at `at` if its own checksum holds, wherever in the chain it belongs. */
+/** Parses the frame at `at` without checking its place in the chain. Returns null if it is invalid. */
 function frameAt(bytes: Uint8Array, at: number): FrameAt | null {
   if (bytes.length - at < headerBytes) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset + at, headerBytes);
@@ -167,18 +163,18 @@ function frameAt(bytes: Uint8Array, at: number): FrameAt | null {
 export interface SegmentContent {
   readonly frames: readonly (readonly WalRecord[])[];
   readonly chain: ChainPoint;
-  /** Offset behind the last good frame. */
+  /** The offset after the last valid frame. */
   readonly end: number;
   /**
-   * `clean`: zeros behind the end. `stale`: frames from before (and perhaps a torn write). `torn`: the rest is a write that
-   * no sync had covered. `corrupt`: something that had been synced is damaged.
+   * Classifies the bytes after `end`. `clean`: zeros. `stale`: old frames of a recycled segment, and possibly a torn
+   * write. `torn`: an unsynced write. `corrupt`: synced data is damaged.
    */
   readonly tail: Tail;
 }
 
 type Tail = "clean" | "stale" | "torn" | "corrupt";
 
-/** Reads a segment. @param chain where the segment before it ended; null for the oldest one kept */
+/** Decodes a segment. `chain` is the end of the previous segment, or null for the oldest one. */
 export function decodeSegment(bytes: Uint8Array, chain: ChainPoint | null): SegmentContent {
   const frames: WalRecord[][] = [];
   let last = chain;
@@ -196,15 +192,16 @@ export function decodeSegment(bytes: Uint8Array, chain: ChainPoint | null): Segm
       frames.push(records);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      return { frames, chain: last ?? chainStart, end: at, tail: "corrupt" }; // the checksum holds, the content does not
+      // The checksum is valid, but the content is not.
+      return { frames, chain: last ?? chainStart, end: at, tail: "corrupt" };
     }
     last = { sequence: frame.sequence, checksum: frame.checksum };
     at = frame.end;
   }
-  return { frames, chain: last ?? chainStart, end: Math.min(at, bytes.length), tail: judgeTail(bytes, at, last) };
+  return { frames, chain: last ?? chainStart, end: Math.min(at, bytes.length), tail: classifyTail(bytes, at, last) };
 }
 
-function judgeTail(bytes: Uint8Array, from: number, last: ChainPoint | null): Tail {
+function classifyTail(bytes: Uint8Array, from: number, last: ChainPoint | null): Tail {
   let zero = true;
   for (let i = from; i < bytes.length; i++) {
     if (bytes[i] !== 0) {
@@ -215,7 +212,7 @@ function judgeTail(bytes: Uint8Array, from: number, last: ChainPoint | null): Ta
   if (zero) return "clean";
   let stale = false;
   for (let at = from; at + headerBytes <= bytes.length; at += alignment) {
-    if (bytes[at] !== magic >>> 24) continue; // most of a segment, and no frame: do not look closer
+    if (bytes[at] !== magic >>> 24) continue; // Cheaply skip offsets that cannot start a frame.
     const frame = frameAt(bytes, at);
     if (frame === null) continue;
     if (frame.sequence > (last?.sequence ?? 0)) return "corrupt";

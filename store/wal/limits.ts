@@ -5,11 +5,11 @@ export const segmentBytes = 16 * 1024 * 1024;
  * disk.
  */
 export const firstSegmentBytes = 512 * 1024;
-/** Segments kept to be written again once no snapshot needs them; more where the log between two snapshots was longer. */
+/** The most obsolete segments kept for reuse, unless one snapshot freed more than that. */
 export const recycledMax = 6;
-/** The next segment is laid out once so much of the current one is written. */
+/** The next segment is preallocated once this fraction of the current one is written. */
 export const spareAtShare = 0.25;
-/** Bytes of zeros or of a snapshot written and synced at once: between two of them the log's own syncs come through. */
+/** Preallocation and snapshots are synced in chunks of this size, so that WAL syncs can run in between. */
 export const writeChunkBytes = 512 * 1024;
 /** Snapshots kept: the newest, and the one before it in case the newest cannot be read. */
 export const snapshotsKept = 2;

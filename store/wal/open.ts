@@ -25,14 +25,14 @@ export interface Storage {
   readonly restored: {
     readonly hardState: HardState;
     readonly snapshot: SnapshotPoint;
-    /** Null: no snapshot, index 0. */
+    /** Null if there is no snapshot, in which case its index is 0. */
     readonly snapshotData: Uint8Array | null;
-    /** Contiguous, behind the snapshot. */
+    /** The contiguous entries after the snapshot. */
     readonly entries: readonly Entry[];
   };
-  /** The configuration before any entry; null if the log no longer reaches back so far. */
+  /** The initial configuration, or null if the segment that recorded it was deleted. */
   readonly firstConfiguration: Configuration | null;
-  /** Bytes of a torn write that were cut off. */
+  /** The size of the torn write that was truncated. */
   readonly tornBytes: number;
 }
 
@@ -42,8 +42,7 @@ const segmentPattern = /^([0-9]{16})\.wal$/;
 const noSnapshot: SnapshotPoint = { index: 0, term: 0 };
 
 /**
- * Opens a member's data directory, making it if it is new. What a crash left half-written is cut off; damage to what had
- * been synced is refused.
+ * Opens or creates a member's data directory. A torn write is truncated, but damage to synced data is an error.
  * @param watermark the frame that the log must reach
  * @throws StoreError Corrupt
  */
@@ -97,7 +96,7 @@ async function listSegments(disk: Disk, directory: string): Promise<{ segments: 
     if (digits === undefined) others.push(name);
     else segments.push({ number: Number(digits), path: `${directory}/${name}`, lastIndex: 0, bytes: 0 });
   }
-  return { segments, others }; // names are sorted, and so padded that the numbers are too
+  return { segments, others }; // Names are zero-padded, so sorting them also sorts the numbers.
 }
 
 async function replaySegments(
@@ -106,8 +105,11 @@ async function replaySegments(
   replay: LogReplay,
 ): Promise<SegmentContent & { size: number }> {
   let chain: ChainPoint | null = null;
-  /** Where the segment before ends in bytes that are no frame: of its former life, if this one goes on from there. */
-  let doubt: StoreError | null = null;
+  /**
+   * The error for garbage at the end of the previous segment. It is harmless recycled data if this segment continues
+   * it.
+   */
+  let tornTailError: StoreError | null = null;
   for (const [i, segment] of segments.entries()) {
     const before = segments[i - 1];
     if (before !== undefined && segment.number !== before.number + 1) {
@@ -116,12 +118,12 @@ async function replaySegments(
     const bytes = await options.disk.readFile(segment.path);
     segment.bytes = bytes.length;
     const content: SegmentContent = decodeSegment(bytes, chain);
-    if (content.frames.length === 0 && doubt !== null) throw doubt;
+    if (content.frames.length === 0 && tornTailError !== null) throw tornTailError;
     checkIdentity(options, segment, content);
     const isLast = i === segments.length - 1;
     const damage = corrupt(segment.path, `damaged at byte ${content.end}`);
     if (content.tail === "corrupt") throw damage;
-    doubt = content.tail === "torn" ? damage : null;
+    tornTailError = content.tail === "torn" ? damage : null;
     for (const record of content.frames.flat()) {
       replay.take(record);
       if (record.kind === "entries") {
@@ -134,7 +136,7 @@ async function replaySegments(
   throw corrupt(options.directory, "no segment");
 }
 
-/** A segment exists under its name only with its first frame synced, so that frame must be there. */
+/** Validates a segment's first frame, which is always synced before the segment gets its name. */
 function checkIdentity(options: LogLocation, segment: Segment, content: SegmentContent): void {
   const first = content.frames[0]?.[0];
   if (first?.kind !== "segmentStart") throw corrupt(segment.path, "its first frame is damaged");
@@ -145,7 +147,7 @@ function checkIdentity(options: LogLocation, segment: Segment, content: SegmentC
   }
 }
 
-/** The newest snapshot that has its mark, can be read, and that the log joins. */
+/** Selects the newest snapshot that is marked in the log, readable, and contiguous with the log's entries. */
 async function chooseSnapshot(
   directory: string,
   snapshots: SnapshotFiles,
@@ -188,7 +190,7 @@ async function createWal(options: WalOptions): Promise<Wal> {
   return new Wal(options, { segments, file, offset: bytes.length, capacity, chain, hardState, mark: noSnapshot });
 }
 
-/** Zeroes what is behind the end before anything is written there: two crashes must not make one good-looking frame. */
+/** Reopens the WAL and zeroes its tail first, so that the remains of two torn writes cannot form a valid frame. */
 async function reopenWal(
   options: WalOptions,
   segments: Segment[],
@@ -202,7 +204,7 @@ async function reopenWal(
       await file.truncate(last.end);
       await fillZeros(file, last.end, Math.max(options.segmentBytes, last.end));
     } else if (last.tail === "stale") await fillZeros(file, last.end, last.size);
-    await file.sync(); // a frame that was read from the page cache may not be on the platter, and we build on it now
+    await file.sync(); // The last frame may only be in the page cache, and new frames will depend on it.
     const { mark } = replay;
     const { chain, end: offset } = last;
     const capacity = await file.size();

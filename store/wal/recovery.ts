@@ -2,22 +2,22 @@ import type { Configuration, Entry, HardState, LogIndex, SnapshotPoint } from ".
 import type { WalRecord } from "./codec.ts";
 
 /**
- * The log as its frames tell it, oldest first: later entries replace earlier ones from their index on, a snapshot mark
- * that the log does not contain replaces all of it. Pure.
+ * Rebuilds the log from WAL records, oldest first. Later entries overwrite earlier ones from their index on, and a
+ * snapshot mark that does not match the log replaces all of it.
  */
 export class LogReplay {
   hardState: HardState = { term: 0, vote: null, commit: 0 };
   /** The configuration before any entry; null once the segment that recorded it is gone. */
   configuration: Configuration | null = null;
-  /** Snapshots that were complete when their mark was written. */
+  /** The positions of all snapshot marks seen so far. */
   readonly marks: SnapshotPoint[] = [];
-  /** The newest of them. */
+  /** The newest snapshot mark. */
   mark: SnapshotPoint = { index: 0, term: 0 };
   /** Contiguous; `#entries[0].index === #first`. */
   #entries: Entry[] = [];
-  /** Null until something says where the log begins. */
+  /** The first index of the log, or null until a record determines it. */
   #first: LogIndex | null = null;
-  /** The snapshot that last replaced the whole log: nothing up to it is ever replaced again. */
+  /** The index of the snapshot that last replaced the whole log. Entries up to it must not be overwritten. */
   #floor: LogIndex = 0;
   /** The problem with the log, if there is one. */
   problem: string | null = null;
@@ -58,7 +58,7 @@ export class LogReplay {
   #takeEntries(entries: readonly Entry[]): void {
     const from = entries[0]?.index;
     if (from === undefined) return;
-    this.#first ??= from; // the oldest segment kept begins somewhere: segments that snapshots cover were removed
+    this.#first ??= from; // The log can start at any index, because older segments are deleted after a snapshot.
     if (from > this.lastIndex + 1) {
       this.problem ??= `entries ${this.lastIndex + 1} to ${from - 1} are missing`;
       return;
@@ -67,13 +67,13 @@ export class LogReplay {
       this.problem ??= `entry ${from} replaces what a snapshot covers`;
       return;
     }
-    // The oldest segment kept may begin with entries that were replaced from further back, in one that is gone.
+    // The oldest segment's first entries may be overwritten from an index that was in a deleted segment.
     this.#first = Math.min(this.#first, from);
     this.#entries.length = from - this.#first;
     for (const entry of entries) this.#entries.push(entry);
   }
 
-  /** The entries behind `point`, or null when the log does not join it. */
+  /** Returns the entries after `point`, or null if the log is not contiguous with it. */
   entriesAfter(point: SnapshotPoint): Entry[] | null {
     if (this.#first === null) return point.index === (this.mark.index) ? [] : null;
     if (point.index + 1 < this.#first || point.index > this.lastIndex) return null;

@@ -4,17 +4,17 @@ import { crc32 } from "../../platform/crc32.ts";
 import type { SnapshotPoint } from "../raft/messages.ts";
 
 /**
- * "SWs3" | checksum u32 | index | term | length (float64 each) | the state machine's bytes. The checksum (CRC-32) is over
- * those bytes, then index, term and length: how long a snapshot is shows when it is written.
+ * The snapshot file format: "SWs3" | checksum u32 | index | term | length (float64 each) | the state machine's data.
+ * The CRC-32 covers the data first and then index, term and length, because the length is only known at the end.
  */
 const magic = 0x53577333;
-/** "SWs2": as now, with a CRC-32C. */
+/** "SWs2", a legacy format that differs only in using CRC-32C. */
 const crc32cMagic = 0x53577332;
-/** "SWs1": the CRC-32C is over all that follows it, in the order of the file. */
+/** "SWs1", a legacy format whose CRC-32C covers the rest of the file in order. */
 const inOrderMagic = 0x53577331;
 export const snapshotHeaderBytes = 32;
 
-/** @param checksum of all the data, summed part by part: a large one at once would hold the event loop for its length */
+/** @param checksum the data's CRC-32, which the caller computes incrementally to avoid blocking the event loop */
 export function encodeSnapshotHeader(point: SnapshotPoint, length: number, checksum: number): Uint8Array {
   const writer = new ByteWriter(snapshotHeaderBytes);
   writer.u32(magic);
@@ -27,7 +27,7 @@ export function encodeSnapshotHeader(point: SnapshotPoint, length: number, check
   return header;
 }
 
-/** Null: damaged. */
+/** Decodes and verifies a snapshot file. Returns null if it is damaged. */
 export function decodeSnapshot(bytes: Uint8Array): { point: SnapshotPoint; data: Uint8Array } | null {
   if (bytes.length < snapshotHeaderBytes) return null;
   const reader = new ByteReader(bytes);
@@ -39,7 +39,7 @@ export function decodeSnapshot(bytes: Uint8Array): { point: SnapshotPoint; data:
   return reader.counter() === data.length ? { point, data } : null;
 }
 
-/** Null: these bytes are no snapshot. */
+/** Returns the checksum for the format `kind`, or null if the format is unknown. */
 function checksumOf(kind: number, fields: Uint8Array, data: Uint8Array): number | null {
   switch (kind) {
     case magic:

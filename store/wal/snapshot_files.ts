@@ -6,7 +6,7 @@ import { decodeSnapshot, encodeSnapshotHeader, snapshotHeaderBytes } from "./sna
 
 const namePattern = /^snapshot-([0-9]{16})-([0-9]{16})$/;
 
-/** State machine snapshots as files. One becomes valid only with its mark in the log, which comes after it. */
+/** Stores snapshots as files. A snapshot becomes valid only once its mark is written to the WAL afterwards. */
 export class SnapshotFiles {
   readonly #disk: Disk;
   readonly #directory: string;
@@ -20,7 +20,7 @@ export class SnapshotFiles {
     return `${this.#directory}/snapshot-${digits(point.index)}-${digits(point.term)}`;
   }
 
-  /** Durable under its final name when it resolves. @param parts made when they are asked for @return the bytes of them */
+  /** Writes a snapshot durably, consuming `parts` lazily. Returns the size of its data. */
   async write(point: SnapshotPoint, parts: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<number> {
     const path = this.#path(point);
     const temporary = `${path}.tmp`;
@@ -37,7 +37,7 @@ export class SnapshotFiles {
           length += chunk.length;
           unsynced += chunk.length;
           if (unsynced < writeChunkBytes) continue;
-          await file.sync(); // the log's own syncs share the file system's journal: they wait for one chunk, never for all
+          await file.sync(); // WAL syncs share the file system's journal, so make them wait for at most one chunk.
           unsynced = 0;
         }
       }
@@ -49,12 +49,12 @@ export class SnapshotFiles {
       return length;
     } catch (error) {
       file.close();
-      await this.#disk.remove(temporary).catch(() => {}); // half a snapshot only takes up space
+      await this.#disk.remove(temporary).catch(() => {}); // A partial snapshot only wastes space.
       throw error;
     }
   }
 
-  /** Null: missing or damaged. */
+  /** Returns a snapshot's data, or null if it is missing or damaged. */
   async read(point: SnapshotPoint): Promise<Uint8Array | null> {
     try {
       const content = decodeSnapshot(await this.#disk.readFile(this.#path(point)));
@@ -66,14 +66,14 @@ export class SnapshotFiles {
     }
   }
 
-  /** Removes what a crash left half-written. Only before the first `write`. */
+  /** Removes partial snapshots left by a crash. Call it only before the first `write`. */
   async clean(): Promise<void> {
     for (const name of await this.#disk.list(this.#directory)) {
       if (name.startsWith("snapshot-") && name.endsWith(".tmp")) await this.#disk.remove(`${this.#directory}/${name}`);
     }
   }
 
-  /** Newest first. */
+  /** Lists the snapshots, newest first. */
   async list(): Promise<SnapshotPoint[]> {
     const points: SnapshotPoint[] = [];
     for (const name of await this.#disk.list(this.#directory)) {
@@ -83,7 +83,7 @@ export class SnapshotFiles {
     return points.sort((a, b) => b.index - a.index || b.term - a.term);
   }
 
-  /** Removes all but the newest few up to `newest`. @return the oldest one kept */
+  /** Keeps the last `snapshotsKept` snapshots up to `newest` and removes older ones. Returns the oldest one kept. */
   async prune(newest: SnapshotPoint): Promise<SnapshotPoint> {
     const marked = (await this.list()).filter((point) => point.index <= newest.index);
     for (const point of marked.slice(snapshotsKept)) await this.#disk.remove(this.#path(point));

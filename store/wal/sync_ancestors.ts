@@ -1,8 +1,8 @@
 import { type Disk, DiskError } from "../../platform/mod.ts";
 
 /**
- * A new directory is as durable as the name it has in its parent, and so on up. Before its first file every one is
- * synced: an earlier start may have made them and died. One that we may not open was not made by us.
+ * Syncs every ancestor of `directory`, which a crashed earlier start may have created without syncing. An ancestor that
+ * we may not open was not created by us, and is skipped.
  */
 export async function syncAncestors(disk: Disk, directory: string): Promise<void> {
   for (let path = directory; path !== ""; path = path.slice(0, path.lastIndexOf("/"))) {

@@ -9,7 +9,7 @@ import { digits } from "./snapshot_files.ts";
 export interface Segment {
   readonly number: number;
   readonly path: string;
-  /** The highest index of any entry in it, 0 without entries: what a snapshot must cover before it may go. */
+  /** The highest entry index in the segment, or 0. It can be deleted once a snapshot covers this index. */
   lastIndex: LogIndex;
   /** The file's size. */
   bytes: number;
@@ -26,16 +26,16 @@ export interface WalOptions {
   readonly directory: string;
   readonly identity: { readonly clusterId: string; readonly memberId: string };
   readonly segmentBytes: number;
-  /** The segment after the current one could not be laid out for want of space; the current one goes on. */
+  /** Called when preallocating the next segment fails with ENOSPC. The current segment remains writable. */
   readonly onNoSpace?: () => void;
-  /** Written when the directory is new: who belongs to the cluster before any entry. */
+  /** The initial configuration, which is written if the directory is new. */
   readonly configuration?: Configuration;
 }
 
-/** Where recovery left the log. */
+/** The state of the WAL after recovery. */
 export interface WalPosition {
   readonly segments: Segment[];
-  /** The last segment, open, good up to `offset`. */
+  /** The open last segment, which is valid up to `offset`. */
   readonly file: DiskFile;
   readonly offset: number;
   /** The segment's preallocated size. Beyond it the next segment begins. */
@@ -58,11 +58,11 @@ export class Wal {
   #chain: ChainPoint;
   #hardState: HardState;
   #mark: SnapshotPoint;
-  /** Where frames are put together: each has been written when the next begins. */
+  /** A reusable frame buffer. Each frame is written before the next is encoded. */
   #writer = new ByteWriter();
-  /** Ready ahead of time. */
+  /** The preallocated next segment. */
   #spare: Promise<Spare | null> | null = null;
-  /** Files of former segments: laid out already, and whatever they hold has lower numbers than what comes over it. */
+  /** Obsolete segment files to reuse. They are already allocated, and their old frames have lower sequence numbers. */
   readonly #recycled: string[] = [];
   #tail: Promise<void> = Promise.resolve();
   #closed = false;
@@ -87,7 +87,7 @@ export class Wal {
     return this.#chain.sequence;
   }
 
-  /** Durable when it resolves. */
+  /** Appends the records as one frame, and resolves when it is durable. */
   append(records: readonly WalRecord[]): Promise<void> {
     this.#tail = this.#tail.then(() => this.#append(records));
     return this.#tail;
@@ -106,20 +106,20 @@ export class Wal {
         ? recycledPath(directory, segment.number)
         : null;
       await (recycled === null ? disk.remove(segment.path) : disk.rename(segment.path, recycled));
-      // Oldest first, and each before the next: a crash may keep any of several removals, and what is left must be a chain.
+      // Sync each removal before the next, oldest first, so that a crash cannot leave a gap between segments.
       await disk.syncDirectory(directory);
       if (recycled !== null) this.#recycled.push(recycled);
     }
   }
 
-  /** Whether the next segment is laid out, or could be now. */
+  /** Whether the next segment is preallocated, or can be now. */
   async hasSpace(): Promise<boolean> {
     if (this.#closed) return false;
     if (await this.#spare === null) this.#spare = this.#prepareSpare();
     return await this.#spare !== null;
   }
 
-  /** Gives back the space of former segments; the next ones are laid out anew. */
+  /** Deletes the recycled segments to free their space. */
   async dropRecycled(): Promise<void> {
     const { disk } = this.#options;
     for (const path of this.#recycled.splice(0)) await disk.remove(path);
@@ -128,7 +128,7 @@ export class Wal {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    await this.#tail.catch(() => {}); // its caller has heard of it
+    await this.#tail.catch(() => {}); // The caller of `append` has already seen this error.
     (await this.#spare)?.file.close();
     this.#file.close();
   }
@@ -137,7 +137,7 @@ export class Wal {
     if (this.#writer.capacity > maxKeptFrameBytes) this.#writer = new ByteWriter();
     let frame = encodeFrame(this.#chain, records, this.#writer);
     if (this.#offset > 0 && this.#offset + frame.bytes.length > this.#capacity) {
-      await this.#cut();
+      await this.#rotate();
       frame = encodeFrame(this.#chain, records, this.#writer);
     }
     await this.#file.writeAt(this.#offset, frame.bytes);
@@ -157,8 +157,8 @@ export class Wal {
     }
   }
 
-  /** Goes on in a new segment. It opens with everything that would be lost with the older ones. */
-  async #cut(): Promise<void> {
+  /** Rotates to a new segment, which starts with the state that would be lost when older ones are deleted. */
+  async #rotate(): Promise<void> {
     const number = (this.#segments.at(-1)?.number ?? 0) + 1;
     const { disk, directory, identity } = this.#options;
     const spare = await this.#spare ?? await this.#newSpare();
@@ -170,7 +170,7 @@ export class Wal {
     await spare.file.writeAt(0, bytes);
     await spare.file.sync();
     await disk.rename(spare.path, path);
-    await disk.syncDirectory(directory); // a later crash must find the segment that holds what we acknowledge
+    await disk.syncDirectory(directory); // The segment's name must be durable before its entries are acknowledged.
     this.#file.close();
     this.#file = spare.file;
     this.#offset = bytes.length;
@@ -180,7 +180,7 @@ export class Wal {
     this.#spare = null;
   }
 
-  /** A former segment costs nothing; zeros cost as much as the log that will be written over them. */
+  /** Returns a file for the next segment. It prefers a recycled one, because zero-filling doubles the bytes written. */
   async #newSpare(): Promise<Spare> {
     const { disk, directory, segmentBytes } = this.#options;
     const path = this.#recycled.shift();
@@ -188,7 +188,7 @@ export class Wal {
     return { file: await zeroedFile(this.#options, segmentBytes), path: sparePath(directory) };
   }
 
-  /** A failure here is no harm: the cut tries again and reports it. */
+  /** Preallocates the next segment. A failure is harmless here, because rotating retries and reports it. */
   #prepareSpare(): Promise<Spare | null> {
     return this.#newSpare().catch((error) => {
       if (error instanceof DiskError && error.kind === "noSpace") this.#options.onNoSpace?.();
@@ -209,7 +209,7 @@ function recycledPath(directory: string, number: number): string {
   return `${directory}/spare-${digits(number)}.tmp`;
 }
 
-/** Names of files that are no segments yet, or no longer. */
+/** Matches the names of preallocated and recycled segment files. */
 export const sparePattern = /^spare(-[0-9]{16})?\.tmp$/;
 
 export function openingRecords(start: SegmentStart, hardState: HardState, mark: SnapshotPoint): WalRecord[] {
@@ -220,7 +220,7 @@ export function openingRecords(start: SegmentStart, hardState: HardState, mark: 
   ];
 }
 
-/** A synced file of zeros under the spare's name. */
+/** Creates the spare file, filled with zeros and synced. */
 export async function zeroedFile(options: WalOptions, length: number): Promise<DiskFile> {
   const file = await options.disk.open(sparePath(options.directory), { create: true, truncate: true });
   try {
@@ -233,7 +233,7 @@ export async function zeroedFile(options: WalOptions, length: number): Promise<D
   }
 }
 
-/** Each chunk is synced before the next: all of it at once would hold up the log's own syncs for its length. */
+/** Writes zeros, syncing each chunk so that one large sync does not stall the WAL's. */
 export async function fillZeros(file: DiskFile, from: number, to: number): Promise<void> {
   const zeros = new Uint8Array(Math.min(writeChunkBytes, Math.max(0, to - from)));
   for (let at = from; at < to; at += zeros.length) {

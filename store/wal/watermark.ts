@@ -5,31 +5,31 @@ import { digits } from "./snapshot_files.ts";
 import { syncAncestors } from "./sync_ancestors.ts";
 
 /**
- * A file outside a member's data directory that holds the number of a WAL frame known to be durable. A log that ends
- * before it was lost or rolled back, and with it votes and acknowledgements that others count on. The file is written
- * after the frame is synced, so it may lag but never accuses a log that is whole.
+ * A file outside the data directory that records a durable WAL frame number. A log that ends earlier was lost or rolled
+ * back, along with votes and acknowledgements that other members rely on. The file is written after the frame is
+ * synced, so it may lag but never flags an intact log.
  */
 export interface WatermarkConfig {
   readonly path: string;
-  /** The member has run before: it must have a log even if this file is missing too, or was never written. */
+  /** Whether the member has run before, so that it must have a log even if this file is missing. */
   readonly expectsLog: boolean;
 }
 
-/** No log reaches it: the member refuses every later start. */
+/** A watermark that no log can reach, which makes the member refuse every later start. */
 export const lostForGood = Number.MAX_SAFE_INTEGER;
 
 function encode(frame: number): Uint8Array {
   return utf8(`SWw1 ${digits(frame)}\n`);
 }
 
-/** The frame that the log must reach; 0: the member may begin without a log. */
+/** Returns the frame that the log must reach, or 0 if the member may start without a log. */
 export async function readWatermark(disk: Disk, { path, expectsLog }: WatermarkConfig): Promise<number> {
   if (await disk.stat(path) === null) return expectsLog ? 1 : 0;
   // A damaged file still shows that the member has run.
   return Number(/^SWw1 ([0-9]{16})\n$/.exec(fromUtf8(await disk.readFile(path)))?.[1] ?? 1);
 }
 
-/** @param lastFrame 0 without a log @throws StoreError Corrupt */
+/** Throws StoreError Corrupt if the log ends before the watermark. `lastFrame` is 0 if there is no log. */
 export function checkWatermark(directory: string, lastFrame: number, watermark: number): void {
   if (lastFrame >= watermark) return;
   const what = lastFrame === 0
@@ -52,7 +52,7 @@ async function create(disk: Disk, path: string, frame: number): Promise<void> {
   await disk.writeFileAtomic(path, encode(frame));
 }
 
-/** Overwrites the file in place, within one sector: that needs no space and cannot tear. */
+/** Updates the watermark file in place within one sector, which needs no free space and cannot tear. */
 export class Watermark {
   readonly #file: DiskFile;
   #frame: number;
@@ -76,7 +76,7 @@ export class Watermark {
     return new Watermark(file, frame);
   }
 
-  /** In the background. A call while a write is under way, or a write that fails, is made up for by the next call. */
+  /** Writes `frame` in the background. If a write is in progress or fails, the next call catches up. */
   advance(frame: number): void {
     if (frame <= this.#frame || this.#writing !== null) return;
     this.#writing = write(this.#file, frame).then(() => void (this.#frame = frame), (error) => {

@@ -1,7 +1,7 @@
 import { fromLatin1, prefixEnd, toLatin1 } from "../../base/bytes.ts";
 import { contains, type Interval } from "../mvcc/interval.ts";
 
-/** The members that asked for one and the same interval. */
+/** The watchers of one key interval. */
 export interface Group<T> {
   readonly interval: Interval;
   readonly members: Set<T>;
@@ -19,7 +19,7 @@ export class Groups<T> {
   readonly #others = new Map<string, Group<T>>();
 
   add(interval: Interval, member: T): void {
-    const { map, name, prefix } = this.#place(interval);
+    const { map, name, prefix } = this.#locate(interval);
     let group = map.get(name);
     if (group === undefined) {
       group = { interval, members: new Set() };
@@ -30,7 +30,7 @@ export class Groups<T> {
   }
 
   remove(interval: Interval, member: T): void {
-    const { map, name, prefix } = this.#place(interval);
+    const { map, name, prefix } = this.#locate(interval);
     const group = map.get(name);
     if (group === undefined || !group.members.delete(member) || group.members.size > 0) return;
     map.delete(name);
@@ -61,12 +61,12 @@ export class Groups<T> {
     return members;
   }
 
-  #place(interval: Interval): { map: Map<string, Group<T>>; name: string; prefix: boolean } {
+  #locate(interval: Interval): { map: Map<string, Group<T>>; name: string; prefix: boolean } {
     if (interval.single) return { map: this.#singles, name: interval.from, prefix: false };
     if (interval.to !== null && toLatin1(prefixEnd(fromLatin1(interval.from))) === interval.to) {
       return { map: this.#prefixes, name: interval.from, prefix: true };
     }
-    // The length makes the pair unambiguous whatever bytes are in it.
+    // The length prefix makes the name unambiguous for any key bytes.
     return { map: this.#others, name: `${interval.from.length}:${interval.from}${interval.to ?? ""}`, prefix: false };
   }
 }

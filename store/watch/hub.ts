@@ -7,7 +7,7 @@ import type { Mvcc } from "../mvcc/mvcc.ts";
 import { type Revision, StoreError, type StoreEvent, type WatchRequest, type WatchSink } from "../types.ts";
 import { type Group, Groups } from "./groups.ts";
 
-/** One watch as the hub keeps it; others hold it as a handle. */
+/** The hub's state for one watch. Callers use it as an opaque handle. */
 export interface Watcher {
   readonly interval: Interval;
   readonly prevKv: boolean;
@@ -15,19 +15,16 @@ export interface Watcher {
   readonly noDelete: boolean;
   readonly progressNotify: boolean;
   readonly sink: WatchSink;
-  /**
-   * Unsynced: every event below was delivered, none from here on. Synced: events below are never delivered (again); the
-   * watch itself is up to date with what was published.
-   */
+  /** The lowest revision that may still be delivered. An unsynced watch resumes from it. */
   next: number;
   state: "unsynced" | "synced" | "closed";
-  /** The store's revision when the watch was asked for; null once the sink was told. */
+  /** The store's revision when the watch was created, or null once `onCreated` has been called. */
   createdAt: Revision | null;
-  /** Delivered something since the last progress round. */
+  /** Whether events were delivered since the last progress round. */
   active: boolean;
 }
 
-/** One revision's events for one group, built once for each way to see them and shared by all its watches. */
+/** One revision's events for one group. They are built once per combination of watch options, and shared. */
 interface Batch {
   readonly group: Group<Watcher>;
   readonly entries: HistoryEntry[];
@@ -40,16 +37,16 @@ interface Published {
 }
 
 /**
- * Carries applied changes to watches. A synced watch hears of a revision as it is published. One that starts in the past,
- * or whose sink is congested, is unsynced: {@linkcode sync} feeds it from history, within a budget, until it has caught
- * up. Invariant: each watch sees each revision once, whole, in order, or is closed with Compacted.
+ * Delivers applied changes to watches. A synced watch receives each revision as it is published. One that starts in the
+ * past or is congested is unsynced, and {@linkcode sync} feeds it from history until it catches up. Invariant: each
+ * watch receives each revision once, whole and in order, or is closed with Compacted.
  */
 export class WatchHub {
   readonly #mvcc: Mvcc;
   readonly #synced = new Groups<Watcher>();
   readonly #unsynced = new Set<Watcher>();
-  /** Watches that asked for progress and were not yet told. */
-  readonly #wanting = new Set<Watcher>();
+  /** The watches with a pending progress request. */
+  readonly #awaitingProgress = new Set<Watcher>();
   readonly #pending = new Deque<Published>();
   #publishing = false;
   #size = 0;
@@ -58,24 +55,24 @@ export class WatchHub {
 
   readonly #endCompacted: boolean;
 
-  /** @param rules only tests break them */
+  /** @param rules overridden only by tests */
   constructor(mvcc: Mvcc, rules: { readonly endCompacted: boolean } = { endCompacted: true }) {
     this.#mvcc = mvcc;
     this.#endCompacted = rules.endCompacted;
     this.#published = mvcc.revision;
   }
 
-  /** Watches that have not ended. */
+  /** The number of open watches. */
   get size(): number {
     return this.#size;
   }
 
-  /** Some watch waits for {@linkcode sync}. */
+  /** Whether any watch needs {@linkcode sync}. */
   get behind(): boolean {
-    return this.#unsynced.size > 0 || this.#wanting.size > 0;
+    return this.#unsynced.size > 0 || this.#awaitingProgress.size > 0;
   }
 
-  /** Registers a watch. The sink hears nothing before the next {@linkcode sync}, but misses nothing from this call on. */
+  /** Registers a watch. Its callbacks start at the next {@linkcode sync}, but it misses no event from now on. */
   watch(request: WatchRequest, sink: WatchSink): Watcher {
     const start = request.startRevision ?? 0;
     const watcher: Watcher = {
@@ -95,11 +92,11 @@ export class WatchHub {
     return watcher;
   }
 
-  /** Ends a watch without another word to its sink. */
+  /** Ends a watch without calling its sink again. */
   cancel(watcher: Watcher): void {
     if (watcher.state === "synced") this.#synced.remove(watcher.interval, watcher);
     this.#unsynced.delete(watcher);
-    this.#wanting.delete(watcher);
+    this.#awaitingProgress.delete(watcher);
     if (watcher.state !== "closed") this.#size--;
     watcher.state = "closed";
   }
@@ -109,26 +106,28 @@ export class WatchHub {
     for (const watcher of [...this.#synced.all(), ...this.#unsynced]) this.#close(watcher, error);
   }
 
-  /** One progress call as soon as the watch has everything; at once when it has. */
+  /** Requests one `onProgress` call, which happens immediately if the watch is synced, and otherwise once it is. */
   requestProgress(watcher: Watcher): void {
     if (watcher.state === "closed") return;
-    this.#wanting.add(watcher);
-    this.#tellProgress(watcher);
+    this.#awaitingProgress.add(watcher);
+    this.#sendProgress(watcher);
   }
 
-  /** Progress to every synced watch that asked for it and had no event since the last round. False: no watch asks. */
+  /** Sends periodic progress to synced `progressNotify` watches that were idle. Returns false if no watch wants it. */
   progressRound(): boolean {
     let any = [...this.#unsynced].some((watcher) => watcher.progressNotify);
     for (const watcher of this.#synced.all()) {
       if (!watcher.progressNotify) continue;
       any = true;
-      if (!watcher.active) this.#tellProgress(watcher);
+      if (!watcher.active) this.#sendProgress(watcher);
       watcher.active = false;
     }
     return any;
   }
 
-  /** Hands one revision's changes to the synced watches. A sink may call the store: what it writes waits its turn. */
+  /**
+   * Delivers one revision's changes to the synced watches. Writes made by a sink are queued and delivered afterwards.
+   */
   publish(revision: Revision, changes: readonly HistoryEntry[]): void {
     this.#pending.push({ revision, changes });
     if (this.#publishing) return;
@@ -141,10 +140,10 @@ export class WatchHub {
     } finally {
       this.#publishing = false;
     }
-    for (const watcher of [...this.#wanting]) this.#tellProgress(watcher);
+    for (const watcher of [...this.#awaitingProgress]) this.#sendProgress(watcher);
   }
 
-  /** The state was replaced by a snapshot: everything catches up from the new history, or has fallen out of it. */
+  /** Called after a snapshot restore. Every watch catches up from the new history, or fails with Compacted. */
   restored(): void {
     for (const watcher of this.#synced.all()) {
       this.#synced.remove(watcher.interval, watcher);
@@ -167,13 +166,13 @@ export class WatchHub {
       }
       budget = this.#catchUp(watcher, budget);
       if (watcher.state === "unsynced") {
-        // To the back of the line.
+        // Move it to the back of the queue, for fairness.
         this.#unsynced.delete(watcher);
         this.#unsynced.add(watcher);
       }
       if (budget <= 0) break;
     }
-    for (const watcher of [...this.#wanting]) this.#tellProgress(watcher);
+    for (const watcher of [...this.#awaitingProgress]) this.#sendProgress(watcher);
   }
 
   #deliver({ revision, changes }: Published): void {
@@ -186,11 +185,11 @@ export class WatchHub {
       });
     }
     for (const batch of batches.values()) {
-      for (const watcher of batch.group.members) this.#hand(watcher, batch, revision);
+      for (const watcher of batch.group.members) this.#deliverTo(watcher, batch, revision);
     }
   }
 
-  #hand(watcher: Watcher, batch: Batch, revision: Revision): void {
+  #deliverTo(watcher: Watcher, batch: Batch, revision: Revision): void {
     if (watcher.state !== "synced" || watcher.next > revision) return;
     if (watcher.sink.congested?.() === true) {
       this.#synced.remove(watcher.interval, watcher);
@@ -217,7 +216,7 @@ export class WatchHub {
     return events;
   }
 
-  /** Answers what is left of the budget. */
+  /** Feeds one watch from history, and returns the remaining budget. */
   #catchUp(watcher: Watcher, budget: number): number {
     const { history } = this.#mvcc;
     while (watcher.state === "unsynced") {
@@ -255,7 +254,7 @@ export class WatchHub {
     return budget;
   }
 
-  /** Caught up with the store; revisions not yet published to others are below `next` and will be skipped. */
+  /** Marks a watch as synced. It has already read any unpublished revisions from history, so `next` skips them. */
   #promote(watcher: Watcher): void {
     this.#unsynced.delete(watcher);
     watcher.state = "synced";
@@ -263,12 +262,12 @@ export class WatchHub {
     this.#synced.add(watcher.interval, watcher);
   }
 
-  #tellProgress(watcher: Watcher): void {
-    // While a revision is being handed round, some have it and some do not.
+  #sendProgress(watcher: Watcher): void {
+    // During publishing, only some watches have received the current revision.
     if (this.#publishing || watcher.state !== "synced" || watcher.sink.congested?.() === true) return;
-    // A watch from a future revision has nothing to be told before it; else all that was published has been handed on.
+    // A watch that starts at a future revision gets no progress until the store reaches it.
     if (watcher.next > this.#mvcc.revision + 1) return;
-    this.#wanting.delete(watcher);
+    this.#awaitingProgress.delete(watcher);
     watcher.sink.onProgress?.(Math.max(this.#published, watcher.next - 1) as Revision);
   }
 
@@ -280,7 +279,7 @@ export class WatchHub {
 }
 
 function wants({ noPut, noDelete }: Watcher, { kv }: HistoryEntry): boolean {
-  return kv.version === 0 ? !noDelete : !noPut; // a delete has no version
+  return kv.version === 0 ? !noDelete : !noPut; // A tombstone has version 0.
 }
 
 function compacted(start: number, compactRevision: number): StoreError {
