@@ -11,13 +11,13 @@ export const emptyTree: TreeSize = { bytes: 0, files: 0 };
 
 interface Measured {
   readonly size: Promise<TreeSize>;
-  /** Until then it is taken for true; monotonic. */
+  /** The monotonic time at which the cached size expires. */
   freshUntilMs: number;
 }
 
 /**
- * Tells what lies below directories. A large one is not measured again before many times as long has passed as it took:
- * what pods write must not decide how busy their kubelet is.
+ * Measures the size of directory trees. A result is cached for a multiple of the time it took to compute, so pods that
+ * write many files cannot keep the kubelet busy.
  */
 export interface DiskMeter {
   measure(directory: string): Promise<TreeSize>;

@@ -17,7 +17,7 @@ export type ImageResult =
   | { readonly ok: true; readonly image: ImageInfo }
   | { readonly ok: false; readonly failure: Pick<StartFailure, "kind" | "reason" | "message"> };
 
-/** Brings an image to the node, as its policy asks; events in the kubelet's words. Never rejects. */
+/** Makes an image available according to its pull policy, emitting upstream's events. Never rejects. */
 export async function ensureImage(
   node: NodeContext,
   pod: Readonly<Pod>,
@@ -38,7 +38,7 @@ export async function ensureImage(
   }
   const policy = pullPolicyOf(name, wanted.policy);
   const present = await node.runtime.imageStatus(name.reference).catch(() => null);
-  /** A copy that fails must not fall back to a registry, whose image of the same name may be a stranger's. */
+  /** A failed copy must not fall back to a registry, where the same name may be an unrelated image. */
   const copyFrom = async (machines: Parameters<CopyImage>[1]): Promise<ImageResult | null> => {
     try {
       const copied = await node.copyImage?.(name.reference, machines) && await node.runtime.imageStatus(name.reference);
@@ -51,7 +51,7 @@ export async function ensureImage(
       return failed("ErrImagePull", message);
     }
   };
-  // A worker is trusted less than a registry: it supplies only what cannot be had elsewhere.
+  // Workers are trusted less than registries, so they supply an image only as a last resort.
   const copied = present !== null || policy === "Always"
     ? null
     : await copyFrom("controlPlanes") ?? (policy === "Never" ? await copyFrom("workers") : null);

@@ -5,9 +5,9 @@ import type { Disk } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 
 /**
- * Replaces a file so that readers see the old or the new content. Not synced: what the kubelet writes down serves the
- * next kubelet on a machine that still runs; a machine that crashed has no containers left to find.
- * @param mode absent: for the kubelet alone
+ * Replaces a file atomically, without fsync. The kubelet's files only need to survive a kubelet restart: after a host
+ * crash there are no containers left to recover.
+ * @param mode defaults to owner-only access
  */
 export async function replaceFile(disk: Disk, path: string, bytes: Uint8Array, mode?: number): Promise<void> {
   const temporary = `${path}.new`;
@@ -26,7 +26,7 @@ export async function readIfPresent(disk: Disk, path: string): Promise<Uint8Arra
   }
 }
 
-/** The last bytes of a file, however long it is; none when it is missing, or no file. */
+/** Reads up to `maxBytes` from the end of a file. Returns nothing if it is missing or not a regular file. */
 export async function readEnd(disk: Disk, path: string, maxBytes: number): Promise<Uint8Array> {
   if ((await disk.inspect(path))?.kind !== "file") return new Uint8Array(0);
   return await withFile(disk, path, {}, async (file) => {
@@ -41,7 +41,7 @@ export function readTextOrEmpty(disk: Disk, path: string): Promise<string> {
   return disk.readFile(path).then(fromUtf8, () => "");
 }
 
-/** Reads one chunk of a log. The file may not be written yet, or be rotated away or removed: then it reads as empty. */
+/** Reads one chunk of a log file. A file that is not yet created, or was rotated or removed, reads as empty. */
 export async function readLogChunk(disk: Disk, path: string, offset: number): Promise<Uint8Array> {
   try {
     return await withFile(disk, path, {}, (file) => file.readAt(offset, limits.logChunkBytes));
@@ -51,27 +51,25 @@ export async function readLogChunk(disk: Disk, path: string, offset: number): Pr
   }
 }
 
-/** Names in a directory; none when it is missing. */
+/** Lists a directory, or returns an empty list if it is missing. */
 export async function listIfPresent(disk: Disk, path: string): Promise<string[]> {
   return await disk.stat(path) === null ? [] : await disk.list(path);
 }
 
-/**
- * A path of a container made safe to append to a directory: `/etc/config`. Null when it would leave the directory.
- */
+/** Normalizes a container path so that it can be appended to a directory. Returns null if it could escape. */
 export function innerPath(path: string): string | null {
   const parts = pathParts(path);
   if (parts.includes("..") || path.includes("\0")) return null;
   return parts.map((part) => `/${part}`).join("");
 }
 
-/** As many as Linux follows on one way. */
+/** The maximum number of symlinks that Linux follows in one path. */
 const maxLinks = 40;
 
 /**
- * The path without symbolic links, `.` and `..`; null when it leads nowhere.
- * @param options.root the directory that counts as `/`, for the path, its links and the result
- * @param options.mayBeMissing what does not exist is kept as it is named
+ * Resolves symlinks, `.` and `..`. Returns null if the path does not exist or has a link loop.
+ * @param options.root the directory treated as `/` for the path, its links and the result
+ * @param options.mayBeMissing keeps missing components as they are instead of failing
  */
 export async function resolveLinks(
   disk: Disk,
@@ -79,25 +77,25 @@ export async function resolveLinks(
   { root = "", mayBeMissing = false }: { readonly root?: string; readonly mayBeMissing?: boolean } = {},
 ): Promise<string | null> {
   const left = path.split("/");
-  const way: string[] = [];
+  const resolvedParts: string[] = [];
   let links = 0;
   for (let part = left.shift(); part !== undefined; part = left.shift()) {
     if (part === "" || part === ".") continue;
     if (part === "..") {
-      way.pop();
+      resolvedParts.pop();
       continue;
     }
-    const here = `${root}/${[...way, part].join("/")}`;
+    const here = `${root}/${[...resolvedParts, part].join("/")}`;
     const info = await disk.inspect(here);
     if (info === null && !mayBeMissing) return null;
     if (info?.kind !== "link") {
-      way.push(part);
+      resolvedParts.push(part);
       continue;
     }
     if (++links > maxLinks) return null;
     const target = await disk.readLink(here);
-    if (target.startsWith("/")) way.length = 0;
+    if (target.startsWith("/")) resolvedParts.length = 0;
     left.unshift(...target.split("/"));
   }
-  return `/${way.join("/")}`;
+  return `/${resolvedParts.join("/")}`;
 }

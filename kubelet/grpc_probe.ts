@@ -8,8 +8,8 @@ const path = "/grpc.health.v1.Health/Check";
 const statuses = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
 
 /**
- * Asks a server for its health (github.com/grpc/grpc, doc/health-checking.md).
- * @return null when it serves, otherwise what is wrong, in the kubelet's words
+ * Runs a gRPC health check (github.com/grpc/grpc, doc/health-checking.md).
+ * @return null if the server is serving, or else upstream's failure message
  */
 export async function askHealth(
   address: string,
@@ -43,7 +43,7 @@ export async function askHealth(
   }
 }
 
-/** HealthCheckRequest: field 1, the service's name. */
+/** Encodes a HealthCheckRequest, whose field 1 is the service name. */
 function requestFor(service: string): Uint8Array {
   if (service === "") return new Uint8Array(0);
   const name = utf8(service).subarray(0, 16_383);
@@ -51,7 +51,7 @@ function requestFor(service: string): Uint8Array {
   return Uint8Array.from([0x0a, ...length, ...name]);
 }
 
-/** HealthCheckResponse: field 1, a small number; absent is 0. */
+/** Decodes the status in field 1 of a HealthCheckResponse, which defaults to 0. */
 function statusIn(message: Uint8Array): number {
   const [tag, value = 0] = message;
   return tag === 0x08 ? value : 0;

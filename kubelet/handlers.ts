@@ -8,7 +8,7 @@ import { dialFailure, portOf, sendGet } from "./http_action.ts";
 import * as limits from "./limits.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
 
-/** How probes and hooks reach containers. */
+/** The dependencies that probes and hooks use to reach containers. */
 export interface HandlerDeps {
   readonly timers: Timers;
   readonly streams: Streams;
@@ -25,11 +25,11 @@ export interface HandlerTarget {
 
 export interface HandlerResult {
   readonly ok: boolean;
-  /** For the event of a probe that failed; never that of a hook, which may hold secrets. */
+  /** The text for a failed probe's event. A hook's output is never put in events, since it may contain secrets. */
   readonly output: string;
 }
 
-/** Runs one try of a probe; never rejects. */
+/** Runs a probe once. Never rejects. */
 export async function runProbe(
   probe: Readonly<Probe>,
   target: HandlerTarget,
@@ -65,7 +65,7 @@ export async function runProbe(
   });
 }
 
-/** Runs a lifecycle hook until `until`. An answer over HTTP is a success whatever it says. Never rejects. */
+/** Runs a lifecycle hook with a timeout or abort signal. Any HTTP response counts as success. Never rejects. */
 export async function runHook(
   hook: Readonly<LifecycleHandler>,
   target: HandlerTarget,
@@ -124,7 +124,7 @@ async function exec(
   }
 }
 
-/** Reads to the end; keeps the beginning. */
+/** Drains a stream and returns its first `maxProbeOutputBytes` as text. */
 async function firstBytes(stream: ReadableStream<Uint8Array>): Promise<string> {
   const decoder = new TextDecoder();
   let text = "";

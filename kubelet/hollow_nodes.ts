@@ -24,9 +24,9 @@ import { createSimulatedVolumes } from "./volumes/simulated.ts";
 
 export interface HollowNodesConfig {
   readonly count: number;
-  /** Nodes are called PREFIX-1, PREFIX-2, ... */
+  /** Nodes are named PREFIX-1, PREFIX-2 and so on. */
   readonly prefix: string;
-  /** Where the one server for all of them listens; the InternalIP of each. */
+  /** The address of the server that all nodes share, which is also each node's InternalIP. */
   readonly address: string;
   readonly port: number;
   readonly tls: TlsIdentity;
@@ -34,22 +34,22 @@ export interface HollowNodesConfig {
   /** The capacity of each node. The default is 32 CPUs, 256 GiB of memory, 100 GiB of disk and 110 pods. */
   readonly capacity?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
-  /** The pod range of the `index`th node, from 0. Ranges may repeat: nothing dials simulated pods. */
+  /** Returns the pod CIDR for a 0-based node index. CIDRs may repeat, because simulated pods are never dialled. */
   readonly podCidrOf: (index: number) => string;
   readonly startDelayMs?: number;
   readonly allowedPeers?: readonly string[];
 }
 
-/** All nodes together remember this many series of Events, and as many may wait to be written. */
+/** The total number of Event series that all nodes cache, which is also their total Event queue size. */
 const sharedEventSeries = 30_000;
-/** Enough for ten pods that start on one node at once. */
+/** The per-node minimum, which is enough for ten pods starting at once. */
 const eventSeriesMin = 32;
 const registrationsAtOnce = 256;
 const defaultCapacity = { cpu: "32", memory: "256Gi", "ephemeral-storage": "100Gi" };
 
 /**
- * Thousands of simulated nodes in one process: each an agent with records for pods. They share one watch of all bound pods,
- * one of all nodes, and one server; their heartbeats are spread over the period.
+ * Runs thousands of simulated nodes in one process, each an agent whose pods are in-memory records. They share one pod
+ * watch, one node watch and one server. Their heartbeats are spread over the period.
  */
 export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): Component {
   const closers: (() => void | Promise<void>)[] = [];
@@ -69,7 +69,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
         clock,
         timers,
         metrics,
-        // The server speaks for all nodes at once, so a client needs the permission for every node.
+        // The server is shared by all nodes, so a client must be authorized for every node.
         nodeName: "",
         auth: createDelegatedAuth({ anonymous: false }, deps),
         streams: network.streams,

@@ -15,8 +15,8 @@ async function text(disk: Disk, path: string): Promise<string> {
 }
 
 /**
- * Reads this machine's description from /proc, /sys and /etc, with sensible defaults for missing files.
- * @param storage on the disk that pods use
+ * Reads the host's capacity and system info from /proc, /sys and /etc, with defaults for missing files.
+ * @param storage a path on the disk that pods use
  */
 export async function readHostFacts(disk: Disk, storage: string): Promise<HostFacts> {
   const [cpuInfo, memory, release, kernel, machineId, bootId, version] = await Promise.all([
@@ -52,7 +52,7 @@ export async function readHostFacts(disk: Disk, storage: string): Promise<HostFa
   };
 }
 
-/** Returns the capacity of huge pages for each page size, also for sizes that have none now. */
+/** Returns the huge page capacity for each page size, including sizes with no pages. */
 async function hugePages(disk: Disk): Promise<Record<string, string>> {
   const found: Record<string, string> = {};
   const directory = "/sys/kernel/mm/hugepages";

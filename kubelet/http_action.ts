@@ -3,7 +3,7 @@ import { errorMessage } from "../base/errors.ts";
 import { joinHostPort } from "../base/ip.ts";
 import type { CallHttps } from "../platform/mod.ts";
 
-/** As Go's client. */
+/** The same limit as in Go's HTTP client. */
 const maxRedirects = 10;
 
 export interface HttpTarget {
@@ -12,10 +12,10 @@ export interface HttpTarget {
 }
 
 /**
- * Sends the GET of a probe or hook. Whatever certificate a pod has will do, and redirects are followed as long as they
- * stay on the host. Whoever gets the response reads or cancels its body.
- * @param agent `kube-probe`, `kube-lifecycle`
- * @throws what `call` throws; RangeError for a port that the container does not have
+ * Sends the GET request of a probe or hook. Certificates are not verified, and only same-host redirects are followed.
+ * The caller must read or cancel the response body.
+ * @param agent `kube-probe` or `kube-lifecycle`
+ * @throws if the request fails; RangeError for an unknown named port
  */
 export async function sendGet(
   action: HTTPGetAction,
@@ -27,15 +27,15 @@ export async function sendGet(
   const first = urlOf(action, target);
   const { host, headers } = headersOf(action, agent);
   let url = first;
-  let named = host;
+  let hostHeader = host;
   for (let redirects = 0;; redirects++) {
-    const own = named === null ? [] : [["host", named] as const];
+    const own = hostHeader === null ? [] : [["host", hostHeader] as const];
     const request = { url: url.href, method: "GET", headers: [...own, ...headers], body: null, insecure: true, signal };
     const response = await call(request).catch((error) => {
       const port = url.port || (url.protocol === "https:" ? "443" : "80");
       const address = `${url.hostname}:${port}`;
       const shown = `${url.protocol}//${address}${url.pathname}${url.search}`;
-      const why = signal.aborted ? late : dialFailure(error, address);
+      const why = signal.aborted ? timeoutMessage : dialFailure(error, address);
       throw new Error(`Get ${JSON.stringify(shown)}: ${why}`, { cause: error });
     });
     const location = response.headers.get("location");
@@ -44,15 +44,15 @@ export async function sendGet(
     if (next === null || next.hostname !== first.hostname || !/^https?:$/.test(next.protocol)) return response;
     await response.body?.cancel();
     if (redirects + 1 >= maxRedirects) throw new Error(`Get ${JSON.stringify(next.href)}: stopped after 10 redirects`);
-    // A place without a host of its own is on the virtual host that was asked.
-    if (URL.canParse(location)) named = null;
+    // Keep the Host header for relative redirects only.
+    if (URL.canParse(location)) hostHeader = null;
     url = next;
   }
 }
 
-const late = "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
+const timeoutMessage = "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
 
-/** Why a connection could not be opened, in the words of Go's programs, which people look for. @param address host:port */
+/** Formats a connection error as Go does, because users search for that wording. @param address host:port */
 export function dialFailure(error: unknown, address: string): string {
   const why = errorMessage(error);
   if (/refused/i.test(why)) return `dial tcp ${address}: connect: connection refused`;
@@ -67,7 +67,7 @@ function urlOf(action: HTTPGetAction, { spec, podIP }: HttpTarget): URL {
   return new URL(`${scheme}://${authority}${path.startsWith("/") ? path : `/${path}`}`);
 }
 
-/** An empty User-Agent or Accept takes the usual one away. */
+/** Returns the request headers. An empty User-Agent or Accept value removes that default header. */
 function headersOf(
   action: HTTPGetAction,
   agent: string,
@@ -80,17 +80,17 @@ function headersOf(
   }
   const usual = [["user-agent", `${agent}/1.36`], ["accept", "*/*"]] as const;
   const missing = usual.filter(([name]) => !given.some(([own]) => own === name));
-  return { host, headers: [...missing, ...given.filter(([name, value]) => value !== "" || !isUsual(name))] };
+  return { host, headers: [...missing, ...given.filter(([name, value]) => value !== "" || !isDefaultHeader(name))] };
 }
 
-function isUsual(name: string): boolean {
+function isDefaultHeader(name: string): boolean {
   return name === "user-agent" || name === "accept";
 }
 
-/** @throws RangeError when the container has no port by that name */
+/** Resolves a port number or name. @throws RangeError if the container has no port with that name */
 export function portOf(port: IntOrString, spec: Readonly<Container>): number {
   if (typeof port === "number") return port;
-  const named = spec.ports?.find((each) => each.name === port)?.containerPort ?? Number(port);
-  if (Number.isInteger(named) && named > 0 && named < 65_536) return named;
+  const hostHeader = spec.ports?.find((each) => each.name === port)?.containerPort ?? Number(port);
+  if (Number.isInteger(hostHeader) && hostHeader > 0 && hostHeader < 65_536) return hostHeader;
   throw new RangeError(`couldn't find port: "${port}"`);
 }

@@ -7,11 +7,9 @@ import type { ContainerRuntime, ImageInfo } from "./runtime/types.ts";
 
 export interface ImageGcDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly runtime: ContainerRuntime;
-  /** Returns the space of the image file system. */
+  /** Returns the capacity and free space of the image file system. */
   readonly space: () => ReturnType<Disk["space"]>;
-  /**
-   * Returns the images that pod specs name, in any spelling. They count as in use, like those of existing containers.
-   */
+  /** Returns the unnormalized image references in pod specs. These count as in use, as do those of containers. */
   readonly wanted: () => Iterable<string>;
   /** Receives the list for `status.images`, largest first, whenever it changes. */
   readonly onImages: (images: ContainerImage[]) => void;
@@ -37,7 +35,7 @@ export class ImageGcManager {
   }
 
   start(): void {
-    void this.#look();
+    void this.#poll();
   }
 
   stop(): void {
@@ -45,7 +43,7 @@ export class ImageGcManager {
     this.#timer?.cancel();
   }
 
-  /** Removes unused images, least recently used first, until `isEnough` says so. */
+  /** Removes unused images, least recently used first, until `isEnough` returns true. */
   async reclaim(isEnough: () => Promise<boolean>): Promise<void> {
     const { clock, runtime, log } = this.#deps;
     const swept = (await this.#images()).map(({ swept }) => swept);
@@ -57,11 +55,11 @@ export class ImageGcManager {
     }
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { clock, timers, log } = this.#deps;
     try {
       const images = await this.#images();
-      this.#deps.onImages(listed(images.map(({ info }) => info)));
+      this.#deps.onImages(toStatusImages(images.map(({ info }) => info)));
       if (clock.monotonic() - this.#sweptAtMs >= limits.imageSweepMs) {
         this.#sweptAtMs = clock.monotonic();
         await this.#sweep(images.map(({ swept }) => swept), await this.#deps.space());
@@ -69,7 +67,7 @@ export class ImageGcManager {
     } catch (error) {
       log.warn("image garbage collection failed", { error: String(error) });
     }
-    if (!this.#stopped) this.#timer = timers.schedule(limits.imageListMs, () => void this.#look());
+    if (!this.#stopped) this.#timer = timers.schedule(limits.imageListMs, () => void this.#poll());
   }
 
   async #images(): Promise<{ info: ImageInfo; swept: SweptImage }[]> {
@@ -119,7 +117,7 @@ function inFull(image: string): string {
 }
 
 /** Converts images to the form of `status.images`. */
-function listed(images: readonly ImageInfo[]): ContainerImage[] {
+function toStatusImages(images: readonly ImageInfo[]): ContainerImage[] {
   return images.toSorted((a, b) => b.sizeBytes - a.sizeBytes).slice(0, limits.maxStatusImages)
     .map(({ names = [], sizeBytes }) => ({ names: names.slice(0, limits.maxStatusImageNames), sizeBytes }));
 }

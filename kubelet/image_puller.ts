@@ -5,12 +5,12 @@ import type { ContainerRuntime, ImageInfo, RegistryCredentials } from "./runtime
 
 export interface Pulled {
   readonly image: ImageInfo;
-  /** With the wait for earlier pulls, and without. */
+  /** The duration including the time spent queued. `pullMs` excludes it. */
   readonly totalMs: number;
   readonly pullMs: number;
 }
 
-/** Pulls a few images at once; whoever wants the same image with the same credentials waits for the same pull. */
+/** Limits concurrent pulls. Requests for the same image with the same credentials share one pull. */
 export interface ImagePuller {
   pull(reference: string, credentials: readonly RegistryCredentials[]): Promise<Pulled>;
 }
@@ -37,7 +37,7 @@ export function createImagePuller(runtime: ContainerRuntime, clock: Clock): Imag
 }
 
 /**
- * Brings the newest image of this name that was built or loaded on this machine, or on one of those, into this one's
+ * Copies the newest locally built or loaded image with this name, from this host or the `from` hosts, into this host's
  * store. Returns false if there is none.
  */
 export type CopyImage = (reference: string, from: "controlPlanes" | "workers") => Promise<boolean>;

@@ -31,67 +31,67 @@ import { createSimulatedVolumes } from "./volumes/simulated.ts";
 import { createVolumes } from "./volumes/volumes.ts";
 import { CredentialClock } from "./volumes/credential_clock.ts";
 
-/** Milliseconds. What is absent is upstream's. */
+/** The kubelet's intervals and timeouts. Optional ones default to upstream's values. */
 export interface KubeletTimers {
   /** The node's Lease is renewed at this interval. */
   readonly heartbeatMs: number;
-  /** For the few workers of one machine, whose heartbeats then share a write to the store. Simulated nodes ignore it. */
+  /** Aligns the heartbeats of one host's workers, so that they share a store write. Simulated nodes ignore it. */
   readonly alignsHeartbeats?: boolean;
-  /** How long others wait for a heartbeat; the lease states four fifths of it. */
+  /** The node monitor grace period. The Lease duration is 80% of it. */
   readonly monitorGraceMs: number;
   readonly restartBackoffMs?: number;
   readonly restartBackoffMaxMs?: number;
   readonly configRetryMs?: number;
-  /** How long the node says that it is short of something after it was last observed. */
+  /** How long a pressure condition persists after it was last observed. */
   readonly pressureTransitionMs?: number;
 }
 
 export interface KubeletConfig extends RuntimeConfig {
   /** The port of the server, which listens on the node's InternalIP; 0 picks a free one. */
   readonly port: number;
-  /** Server certificate of this node; `ca` signs the clients that may ask it. */
+  /** The node's server certificate. `ca` verifies client certificates. */
   readonly tls: TlsIdentity;
   readonly timers: KubeletTimers;
-  /** Beside what the host has; `cpu`, `memory`, `pods`. */
+  /** Overrides of the detected capacity, such as `cpu`, `memory` or `pods`. */
   readonly capacity?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
   /** The annotations of the Node, if this kubelet creates it. */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
-  /** Common names of clients; default: kube-apiserver. */
+  /** The common names of the allowed clients. The default is kube-apiserver. */
   readonly allowedPeers?: readonly string[];
-  /** Addresses of the cluster's DNS service. None: pods that want it get the node's, and an event says so. */
+  /** The cluster DNS addresses. If there are none, ClusterFirst pods use the node's DNS and get a warning event. */
   readonly clusterDns?: readonly string[];
   /** Default: `cluster.local`. */
   readonly clusterDomain?: string;
-  /** Processes that one pod may have, where it is isolated; absent: a quarter of the host's. */
+  /** The PID limit of each isolated pod. The default is a quarter of the host's PIDs. */
   readonly podPidsLimit?: number;
-  /** All files belong to one user, whom containers know by any name: volumes are given to nobody. */
+  /** Whether only one UID is mapped (rootless without subordinate IDs), so that volumes are never chowned. */
   readonly hasOneUser?: boolean;
-  /** hostPath volumes lie in `root/` of its directory, not in the host's `/`. */
+  /** Whether hostPath volumes resolve under `root/` in the kubelet's directory instead of the host's `/`. */
   readonly hasOwnRoot?: boolean;
-  /** Absolute. Volumes of the default class are mounted from here, whatever path their PersistentVolumes name. */
+  /** The absolute directory of default-class volumes. It overrides the paths in their PersistentVolumes. */
   readonly localVolumesDirectory?: string;
-  /** Put on the node when it is registered. */
+  /** The taints that the node is registered with. */
   readonly taints?: readonly Taint[];
-  /** Absolute. Pods described by the files in it run without being asked for. Absent: there are none. */
+  /** The absolute directory of static pod manifests, if any. */
   readonly manifestsDirectory?: string;
-  /** `memory.available<100Mi,nodefs.available<10%`: below these pods are evicted. Absent: upstream's. */
+  /** The hard eviction thresholds, such as `memory.available<100Mi`. The default is upstream's. */
   readonly evictionHard?: string;
-  /** Absolute. All kubelets that share a machine lock it to evict one after the other. Absent: this one is alone. */
+  /** The absolute path of a lock file that serializes evictions among the kubelets of one host, if several. */
   readonly evictionTurnFile?: string;
 }
 
 export interface KubeletDeps extends Platform {
   readonly client: RestClient;
-  /** Reaches the sockets of storage drivers; absent: the node has none. */
+  /** Connects to a CSI driver's socket. If absent, the node does not support CSI. */
   readonly connectCsi?: ConnectCsi;
-  /** Makes the keys of podCertificate volumes. */
+  /** Generates the keys of podCertificate volumes. */
   readonly certificates?: Certificates;
-  /** How probes and hooks reach pods; needed by runtimes whose pods can be reached. */
+  /** The clients for probes and hooks. They are required if the runtime's pods are reachable. */
   readonly probes?: Pick<HandlerDeps, "callHttps" | "dialHttp2">;
   /** Serves the paths below `/machine/`, and authorizes their requests itself. */
   readonly machineHandler?: HttpHandler;
-  /** Absent: the cluster has one machine. */
+  /** Copies images between hosts. Absent in a single-host cluster. */
   readonly copyImage?: CopyImage | undefined;
 }
 
@@ -109,7 +109,7 @@ export function statusTimersOf(timers: KubeletTimers): { heartbeatMs: number; le
   return { heartbeatMs: timers.heartbeatMs, leaseDurationMs: timers.monitorGraceMs * 0.8 };
 }
 
-/** One kubelet: registers its node, keeps its pods true, serves logs and exec. Containers outlive `stop`. */
+/** Starts a kubelet, which registers its node, reconciles pods and serves logs and exec. Containers survive `stop`. */
 export function startKubelet(config: KubeletConfig, deps: KubeletDeps): Component {
   const kubelet = new Kubelet(config, deps);
   return { ready: kubelet.start(), stop: () => kubelet.stop() };
@@ -229,7 +229,7 @@ class Kubelet {
     await agent.removeLeftovers();
     if (!runtime.reachable) return;
     if (runtime.isolates) this.#every(limits.hostDnsCheckMs, () => agent.followHostDns());
-    // Only a cluster of several machines has a machine handler, and more than one clock.
+    // Clocks can diverge only in a multi-host cluster, which is also the only kind with a machine handler.
     const credentialClock = new CredentialClock(clock, this.#deps.machineHandler === undefined ? null : client);
     this.#every(timingsOf(this.#config.timers).configRetryMs, async () => {
       agent.refreshVolumes(credentialClock.hasStepped());
@@ -239,7 +239,7 @@ class Kubelet {
 
   async stop(): Promise<void> {
     this.#stopped = true;
-    // Last opened, first closed: pods stop being worked on before the runtime lets go of them.
+    // Close in reverse order, so that pod workers stop before the runtime does.
     for (const close of this.#closers.splice(0).reverse()) await close();
   }
 
@@ -287,7 +287,7 @@ class Kubelet {
     return informer;
   }
 
-  /** Before the API is waited for: static pods run without it, its own servers perhaps among them. */
+  /** Starts static pods. This must not wait for the API server, which may itself be a static pod. */
   async #readManifests(agent: NodeAgent): Promise<void> {
     const { manifestsDirectory: directory, nodeName } = this.#config;
     if (directory === undefined) return;
@@ -323,7 +323,7 @@ class Kubelet {
     return informer;
   }
 
-  /** Until it stops, `work` again and again, never twice at once. */
+  /** Runs `work` periodically until the kubelet stops. Runs never overlap. */
   #every(periodMs: number, work: () => Promise<void>): void {
     let timer: Timer | null = null;
     const { timers, log } = this.#deps;
@@ -341,7 +341,7 @@ class Kubelet {
   }
 }
 
-/** Brings pods to the agent of their node. A pod that was replaced by another of its name is one gone and one new. */
+/** Returns informer handlers that route pods to their node's agent. A UID change is treated as delete plus add. */
 export function podHandlers(agentOf: (pod: Readonly<PodObject>) => NodeAgent | undefined) {
   function changed(pod: Readonly<PodObject>): void {
     const agent = agentOf(pod);

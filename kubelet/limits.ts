@@ -1,53 +1,53 @@
-/** Every bound of the kubelet, in one place. */
+/** The kubelet's limits and intervals. */
 
-/** The CRI log of one container instance is begun anew at this size; as many old ones are kept. Upstream's defaults. */
+/** The size at which a container's CRI log is rotated, and the number of files kept. Both are upstream's defaults. */
 export const maxLogFileBytes = 10 * 1024 * 1024;
 export const maxLogFiles = 5;
-/** A raw output file is emptied at this size. Meanwhile a container's shim waits; a plain process is paused. */
+/** The size at which a raw output file is truncated. Until then the shim blocks, or a plain process is paused. */
 export const maxRawOutputBytes = 8 * 1024 * 1024;
-/** Longer lines are written in parts, as containerd does. */
+/** Longer log lines are split into partial lines, as in containerd. */
 export const maxLogLineBytes = 16 * 1024;
-/** One read of raw output or of a log. */
+/** The chunk size for reading raw output and logs. */
 export const logChunkBytes = 256 * 1024;
-/** How often a container's output is looked at: while it writes, and when it has been quiet. */
+/** The polling intervals for a container's output, while it is writing and while it is idle. */
 export const logPollBusyMs = 100;
 export const logPollQuietMs = 1000;
-/** How often a client that follows a log is served. */
+/** The polling interval when a client follows a log. */
 export const logFollowMs = 100;
-/** How long the removal of a container waits for those who follow its log to reach the end. */
+/** How long a container's removal waits for log followers to reach the end. */
 export const logHoldMs = 5_000;
-/** And one who types at a terminal, and waits for the echo. */
+/** The polling interval for an attached terminal, which is short so that typing echoes promptly. */
 export const terminalFollowMs = 15;
 
-/** Exec and attach sessions, and log streams, of one kubelet. */
+/** The maximum number of concurrent exec sessions, attach sessions and log streams per kubelet. */
 export const maxSessions = 256;
-/** Bytes waiting for a slow exec client; beyond them its output is not read on. */
+/** The output buffered for a slow exec client before backpressure applies. */
 export const maxSessionBufferedBytes = 1024 * 1024;
-/** Bytes of stdin waiting for a process that does not read. */
+/** The stdin buffered for a process that is not reading. */
 export const maxStdinBufferedBytes = 1024 * 1024;
-/** One read from an upgraded connection or a forwarded port, and one message. Some clients hang up above 64 KiB. */
+/** The read and message size for upgraded connections and port forwards. Some clients disconnect above 64 KiB. */
 export const streamReadBytes = 32 * 1024;
 /** How long a SPDY client may take to open the streams of its session; upstream's default. */
 export const streamCreationMs = 30_000;
-/** How long a SPDY client may take to hang up when its session has ended. */
+/** How long a SPDY client may take to disconnect after its session has ended. */
 export const streamLingerMs = 10_000;
-/** Ports that one WebSocket forwards. */
+/** The maximum number of ports forwarded over one WebSocket. */
 export const maxForwardedPorts = 64;
 /** How long an exec waits for the terminal's size before it starts. */
 export const terminalSizeWaitMs = 200;
 /** This much of the output of a probe's or hook's command is kept; the rest is dropped. */
 export const maxProbeOutputBytes = 10 * 1024;
-/** Probes of one kubelet that run at once. */
+/** The maximum number of concurrent probes per kubelet. */
 export const maxProbesAtOnce = 100;
 
-/** Pods of one node. Upstream's default. */
+/** The default pod capacity of a node, as upstream. */
 export const maxPods = 110;
-/** Restart back-off, upstream's: 10 s doubling up to 5 min. */
+/** The restart back-off doubles from 10 s up to 5 min, as upstream. */
 export const restartBackoffMs = 10_000;
 export const restartBackoffMaxMs = 300_000;
-/** Between tries when a ConfigMap or Secret of a container is missing. */
+/** The retry interval when a container's ConfigMap or Secret is missing. */
 export const configRetryMs = 5_000;
-/** Containers that start at once in one kubelet. */
+/** The maximum number of concurrent container starts per kubelet. */
 export const maxStartsAtOnce = 16;
 
 /** How long bundling a built-in image may take. */
@@ -56,89 +56,91 @@ export const bundleTimeoutMs = 120_000;
 /** How often the nftables rules of an isolated node are written again. */
 export const nodeRulesRenewMs = 10_000;
 
-/** The users of this many images are cached. */
+/** The number of images whose resolved users are cached. */
 export const maxKnownUsers = 256;
-/** Seccomp filters, one for each set of capabilities that containers have. */
+/** The number of cached seccomp filters. Each distinct capability set needs one. */
 export const maxKnownFilters = 64;
 
-/** One static pod's file, and how often their directory is read though nothing was seen to change. Upstream's. */
+/** The maximum size of a static pod manifest, and the interval of full directory rescans. Both are as upstream. */
 export const maxManifestBytes = 10 * 1024 * 1024;
 export const manifestCheckMs = 20_000;
-/** After a change it is left alone for a moment; with a file that is none of a pod it is soon read again. */
+/** The debounce delay after a manifest changes, and the retry delay for an invalid manifest. */
 export const manifestSettleMs = 50;
 export const manifestRetryMs = 1_000;
-/** After a mirror pod was deleted there is none for so long. */
+/** The delay before a deleted mirror pod is recreated. */
 export const mirrorPauseMs = 1_000;
 
-/** Images that are pulled at once in one kubelet. */
+/** The maximum number of concurrent image pulls per kubelet. */
 export const maxPullsAtOnce = 4;
-/** In the node's status. Upstream's defaults. */
+/** The most images, and names per image, in the node's status. Both are upstream's defaults. */
 export const maxStatusImages = 50;
 export const maxStatusImageNames = 5;
-/** How often the node's images are listed, and how often it is asked whether some must go. */
+/** The intervals at which images are listed and garbage collected. */
 export const imageListMs = 60_000;
 export const imageSweepMs = 300_000;
-/** Upstream's defaults. */
+/** The image garbage collection thresholds, which are upstream's defaults. */
 export const imageSweep = { highPercent: 85, lowPercent: 80, minAgeMs: 120_000 } as const;
 
-/** How often a container that an earlier kubelet started is looked for, as upstream does; and once it was told to end. */
+/**
+ * The polling intervals for a container adopted from an earlier kubelet: normally (as upstream), and while stopping.
+ */
 export const adoptedPollMs = 1_000;
 export const awaitedPollMs = 50;
-/** How long a hard-killed container may take to be seen dead. */
+/** How long to wait for a container to exit after SIGKILL. */
 export const killWaitMs = 5_000;
-/** How often a node looks what it has left, and whether pods keep to their limits of the disk. Upstream's. */
+/** The interval at which eviction signals and pods' storage limits are checked, as upstream. */
 export const evictionPeriodMs = 10_000;
-/** In between, free space is checked as often as a writer of this speed could use it up, but no more often than this. */
+/**
+ * The assumed top write speed. Between eviction passes, free space is checked before a writer this fast could exhaust
+ * it, but at most every `minDiskCheckMs`.
+ */
 export const fastestWriteBytesPerMs = 1024 * 1024;
 export const minDiskCheckMs = 500;
-/** How long a condition of the node stays after it was last observed. Upstream's default. */
+/** How long a pressure condition persists after it was last observed, as upstream. */
 export const pressureTransitionMs = 300_000;
-/** How long an evicted pod is waited for before the next may go, and how often is looked. Upstream's. */
+/** The timeout and polling interval for an evicted pod to stop before the next eviction, as upstream. */
 export const evictedGoneMs = 30_000;
 export const evictedPollMs = 250;
-/** A directory rests for so many times as long as it took to measure it. */
+/** A directory's size is cached for this multiple of the time that measuring it took. */
 export const measureRest = 20;
-/** Volumes made from API objects are read again this often, as upstream syncs them. */
+/** The refresh interval of volumes that are built from API objects, as upstream. */
 export const volumeRefreshMs = 60_000;
-/** Containers that start so soon after them take volumes as they are. */
+/** A container that starts within this time of its pod's volume setup reuses the volumes without a refresh. */
 export const volumeReuseMs = 10_000;
-/** One ConfigMap's or Secret's files. The API bounds objects to about this. */
+/** The maximum total size of a ConfigMap's or Secret's files. The API limits objects to about this. */
 export const maxVolumeBytes = 4 * 1024 * 1024;
-/** The file system in memory that Secrets and tokens lie in: two versions of them, and what files cost. */
+/** The size of the tmpfs for Secrets and tokens, with room for two versions and per-file overhead. */
 export const secretMountBytes = 4 * maxVolumeBytes;
 /** The limit on a container's termination message, as upstream. */
 export const maxTerminationMessageBytes = 4096;
-/**
- * The end of a failed container's log replaces its termination message if the pod asks for that. These bounds are
- * upstream's.
- */
+/** The limits on the log tail used as a termination message with FallbackToLogsOnError, as upstream. */
 export const maxLogMessageLines = 80;
 export const maxLogMessageBytes = 2048;
 
-/** Usage of CPUs now is that of so long a time, at least; and one reading serves all who ask meanwhile. */
+/** The minimum window for computing CPU usage rates, and how long one usage sample is cached. */
 export const usageWindowMs = 10_000;
 export const usageReuseMs = 1_000;
 
-/** How long the status of a pod that is being started may wait for the next one. */
+/** How long a starting pod's status write is delayed, so that it can be merged with the next one. */
 export const startingStatusMs = 150;
-/** Waits between tries to write a status, to register the node, or to renew its lease. */
+/** The back-off for status writes, node registration and lease renewal. */
 export const apiRetry = { initialMs: 200, maxMs: 5_000 } as const;
 /** The longest pause after an unexpected exception in the sync of a pod. */
 export const syncBackoff = { initialMs: 200, maxMs: 30_000 } as const;
-/** A heartbeat that is later than this, and than its period, is logged. */
+/** A heartbeat is logged as stalled if it is late by more than both this and its period. */
 export const minStallMs = 1_000;
 /** The node's status is written at least this often, changed or not. Upstream's default. */
 export const nodeStatusReportMs = 300_000;
-/** Between two looks for drivers' sockets. */
+/** The interval at which CSI driver sockets are discovered. */
 export const pluginPollMs = 1_000;
-/** The pauses between checks for a controller's response. After the last one, the pod's next sync tries again. */
+/** The polling delays while a volume is attached or a pod certificate signed. After the last, the next sync retries. */
 export const responsePausesMs = [50, 100, 200, 400, 800, 1_600] as const;
-/** A certificate that is not renewed this long after its signer wanted gets an event. */
+/** An event is emitted if a certificate is still not renewed this long after its signer's refresh time. */
 export const certificateOverdueMs = 600_000;
-/** How often a kubelet on another machine reads the API server's clock, and the least change that counts as a step. */
+/** How often a remote kubelet reads the API server's clock, and the smallest change that counts as a step. */
 export const serverClockCheckMs = 15_000;
 export const serverClockStepMs = 20_000;
-/** More than the kubelet ever writes into a pod's resolv.conf. */
+/** The read limit for a pod's resolv.conf, which exceeds anything that the kubelet writes there. */
 export const maxResolvConfBytes = 16_384;
 /** How often the host's resolv.conf is read. */
 export const hostDnsCheckMs = 10_000;

@@ -2,19 +2,19 @@ import type { Histogram, Metrics } from "../platform/mod.ts";
 import { defaultBuckets } from "../platform/metrics.ts";
 import type { ObservedPod } from "./core/types.ts";
 
-/** Why a pod was looked at, by upstream's names. */
+/** The reason for a pod sync, with upstream's names. */
 export type SyncType = "create" | "update" | "sync" | "kill";
 export type ContainerType = "container" | "init_container";
 
-/** The kubelet's counters and timings. All nodes of one process count together. */
+/** The kubelet's counters and histograms, aggregated over all nodes in the process. */
 export interface KubeletMetrics {
   synced(type: SyncType, seconds: number): void;
-  /** A pod runs. @param seconds since it was first seen here */
+  /** Records that a pod reached Running. @param seconds the time since the kubelet first saw it */
   podRuns(seconds: number): void;
-  /** The API has a status. @param seconds since it was first another */
+  /** Records a status write. @param seconds the time since the status changed */
   statusWritten(seconds: number): void;
   sandboxRun(ok: boolean, seconds: number): void;
-  /** @param error the reason in the container's status; null: it was started */
+  /** Records a container start. @param error the reason in the container's status, or null on success */
   containerStart(type: ContainerType, error: string | null): void;
 }
 
@@ -25,7 +25,7 @@ const statusBuckets = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20, 30, 45, 60];
 /**
  * The metrics have upstream's names, labels and buckets. There is no PLEG, so nothing relists. Probes are not counted,
  * because their labels name pods and would grow without bound.
- * @param pods what was observed of each pod, when somebody asks
+ * @param pods returns the observed state of each pod; called at scrape time
  */
 export function kubeletMetrics(metrics: Metrics, pods: () => Iterable<Readonly<ObservedPod>>): KubeletMetrics {
   const name = (rest: string) => `kubelet_${rest}`;

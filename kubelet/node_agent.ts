@@ -37,15 +37,15 @@ export type PodObject = Pod & KubeObject;
 export interface NodeAgentConfig {
   readonly node: NodeDescription;
   readonly statusManager: NodeStatusTimers;
-  /** Series of Events that are remembered, and Events that may wait, where many agents share a process. */
+  /** The size of the Event series cache and queue, which is reduced when many agents share a process. */
   readonly eventSeries?: number;
   readonly timings: LifecycleTimings;
   readonly clusterDomain: string;
-  /** Where Localhost seccomp profiles lie. */
+  /** The directory of Localhost seccomp profiles. */
   readonly seccompDirectory: string;
-  /** Processes that one pod may have; absent: no bound. */
+  /** The per-pod PID limit, if any. */
   readonly podPidsLimit?: number | undefined;
-  /** Null: the node is never short of anything. */
+  /** Null disables eviction. */
   readonly eviction: EvictionConfig | null;
 }
 
@@ -53,22 +53,22 @@ export interface NodeAgentDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly client: RestClient;
   readonly metrics: KubeletMetrics;
   readonly runtime: ContainerRuntime;
-  /** How probes and hooks reach pods; null: they are not sent. */
+  /** The dependencies of probes and hooks. If null, they are not run. */
   readonly handlers: HandlerDeps | null;
   readonly volumes: Volumes;
   readonly files: PodFiles | null;
   readonly copyImage?: CopyImage | undefined;
   /** Measures the node's free resources. */
   readonly observe: () => Promise<Observations>;
-  /** Measures the disk that images lie on; null if images take no space. */
+  /** Returns the space of the image file system. Null if the runtime stores no images. */
   readonly space: (() => Promise<DiskSpace>) | null;
-  /** Services whose variables this pod's containers get. */
+  /** Returns the Services that are exposed to a pod as environment variables. */
   readonly services: (pod: Readonly<Pod>) => readonly Readonly<Service>[];
 }
 
 /**
- * One node: its object, its lease, its pods. Where pods come from (an informer of its own, or one that thousands of
- * hollow nodes share) and who serves logs is the caller's matter.
+ * Manages one node's Node object, Lease and pods. The caller supplies the pods, from a dedicated informer or one shared
+ * by many hollow nodes, and serves the logs.
  */
 export class NodeAgent {
   readonly name: string;
@@ -179,7 +179,7 @@ export class NodeAgent {
     void this.registered.then(() => this.#images?.start());
   }
 
-  /** Containers go on. */
+  /** Stops the agent, leaving containers running. */
   stop(): void {
     this.#statusManager.stop();
     this.#images?.stop();
@@ -206,12 +206,12 @@ export class NodeAgent {
     else this.#run(pod);
   }
 
-  /** All pods that the node's own files describe now. */
+  /** Replaces the set of static pods. */
   staticPodsChanged(pods: readonly Readonly<PodObject>[]): void {
     this.#static.set(pods);
   }
 
-  /** Says of the node what no pod can be told of. */
+  /** Emits a Warning event on the Node, for problems that do not belong to a pod. */
   warn(reason: string, message: string): void {
     this.#events.event(referenceTo(nodes, this.#statusManager.node), "Warning", reason, message);
   }
@@ -237,7 +237,7 @@ export class NodeAgent {
     this.#workers.get(pod.metadata?.uid ?? "")?.remove();
   }
 
-  /** Ends what an earlier kubelet left of pods that are no longer this node's. Call when all pods are known. */
+  /** Removes orphaned pods left by an earlier kubelet. Call it only after the pod informer has synced. */
   async removeLeftovers(): Promise<void> {
     for (const sandbox of await this.runtime.listPodSandboxes()) {
       if (this.#workers.has(sandbox.podUid)) continue;
@@ -248,11 +248,11 @@ export class NodeAgent {
     }
   }
 
-  /** Begins to bring volumes up to date, for each pod apart: one driver that hangs must not let others' tokens expire. */
+  /** Starts refreshing stale volumes, independently per pod, so that a hung driver cannot let others' tokens expire. */
   refreshVolumes(hasClockStepped: boolean): void {
     const { volumes, nodeName, hostIP, allocatable, log } = this.#context;
     if (hasClockStepped) volumes.expireCredentials();
-    for (const { pod, uid, apiUid } of this.#readable()) {
+    for (const { pod, uid, apiUid } of this.#validWorkers()) {
       const ends = apiUid === null || isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined;
       if (ends || this.#refreshing.has(uid) || !volumes.isStale(pod)) continue;
       this.#refreshing.add(uid);
@@ -265,7 +265,9 @@ export class NodeAgent {
   /** Brings the pods' resolv.conf files up to date with the host's. */
   async followHostDns(): Promise<void> {
     await this.#context.files?.followHostDns(() =>
-      this.#readable().flatMap(({ pod, observed }) => observed.sandboxes.map(({ attempt }) => [pod, attempt] as const))
+      this.#validWorkers().flatMap(({ pod, observed }) =>
+        observed.sandboxes.map(({ attempt }) => [pod, attempt] as const)
+      )
     );
   }
 
@@ -299,14 +301,14 @@ export class NodeAgent {
     }
   }
 
-  /** For what goes over all pods at once. */
-  #readable(): PodWorker[] {
+  /** Returns the workers whose pod spec can be parsed, for operations that iterate over all pods. */
+  #validWorkers(): PodWorker[] {
     return [...this.#workers.values()].filter(({ pod }) => whyUnreadable(pod) === null);
   }
 
   #evictable(): EvictablePod[] {
     const isRunning = ({ containers }: ObservedPod) => containers.some(({ state }) => state === "running");
-    const left = this.#readable().filter(({ pod, observed }) =>
+    const left = this.#validWorkers().filter(({ pod, observed }) =>
       !isPodTerminal(pod) && pod.metadata?.deletionTimestamp === undefined && isRunning(observed)
     );
     return left.map((worker) => ({
@@ -343,9 +345,9 @@ export class NodeAgent {
     for (const worker of this.#workers.values()) yield worker.observed;
   }
 
-  /** Pods that have a sandbox now. */
+  /** Returns the pods that have a ready sandbox. */
   running(): PodOnNode[] {
-    return this.#readable().flatMap(({ pod, observed }) => {
+    return this.#validWorkers().flatMap(({ pod, observed }) => {
       const sandbox = currentSandbox(observed);
       return sandbox === undefined ? [] : [{ pod, sandbox, containers: observed.containers }];
     });
@@ -355,7 +357,7 @@ export class NodeAgent {
     return this.pods().find((pod) => pod.metadata?.namespace === namespace && pod.metadata.name === name);
   }
 
-  /** Only a pod that nothing has been done for yet can be turned away. */
+  /** Returns whether the pod has not been started yet. Only such pods go through admission. */
   #isNew(pod: Readonly<PodObject>): boolean {
     return (pod.status?.phase ?? "Pending") === "Pending" && pod.status?.podIP === undefined &&
       pod.metadata?.deletionTimestamp === undefined;
@@ -370,6 +372,6 @@ export class NodeAgent {
   }
 
   #admitted(): Readonly<PodObject>[] {
-    return this.#readable().map(({ pod }) => pod).filter((pod) => !isPodTerminal(pod));
+    return this.#validWorkers().map(({ pod }) => pod).filter((pod) => !isPodTerminal(pod));
   }
 }

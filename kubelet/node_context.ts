@@ -23,21 +23,21 @@ export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random
   readonly puller: ImagePuller;
   readonly copyImage?: CopyImage | undefined;
   readonly volumes: Volumes;
-  /** Null on hollow nodes: nothing would read them. */
+  /** Null on hollow nodes, which have no containers to read the files. */
   readonly files: PodFiles | null;
   readonly facts: NodeFacts;
-  /** Processes that one pod may have; absent: no bound. */
+  /** The per-pod PID limit, if any. */
   readonly podPidsLimit?: number;
   readonly client: RestClient;
   readonly events: EventRecorder;
   readonly metrics: KubeletMetrics;
   readonly timings: LifecycleTimings;
-  /** Containers that start at once. */
+  /** Limits concurrent container starts. */
   readonly starts: Semaphore;
   readonly prober: ProberDeps;
-  /** Why the node cannot give a pod the resources that its spec asks for now. */
+  /** Returns why the node cannot grant the resources in a pod's current spec, or null if it can. */
   refuseResize(pod: Readonly<Pod>): ResizeRefusal | null;
-  /** For service environment variables; none on hollow nodes. */
+  /** Returns the Services for a pod's environment variables; none on hollow nodes. */
   services(pod: Readonly<Pod>): readonly Readonly<Service>[];
 }
 
@@ -47,6 +47,6 @@ export interface StartRequest {
   readonly attempt: number;
   readonly sandboxId: string;
   readonly podIP: string;
-  /** Aborts when the container has ended, or is to end: its postStart hook is given up. */
+  /** Cancels the postStart hook when the container exits or is being stopped. */
   readonly signal: AbortSignal;
 }

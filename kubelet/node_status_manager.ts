@@ -24,7 +24,7 @@ type LeaseObject = Lease & KubeObject;
 const leaseNamespace = "kube-node-lease";
 
 export interface NodeStatusDeps extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
-  /** Each heartbeat checks it, so that the time of a step is known without a timer of its own. */
+  /** The clock step detector. Each heartbeat polls it, so it needs no timer of its own. */
   readonly steps?: ClockSteps;
   readonly client: RestClient;
 }

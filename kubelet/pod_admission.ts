@@ -22,8 +22,7 @@ const preempted: PodFailure = {
 };
 
 /**
- * Whether a node takes a pod that was sent to it; null: it does. A full one ends weaker pods for one that the cluster cannot
- * do without.
+ * Admits a pod, returning null, or returns the rejection. A full node preempts lower-priority pods for a critical one.
  */
 export function receivePod<T extends Readonly<Pod>>(
   pod: T,

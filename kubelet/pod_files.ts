@@ -10,44 +10,44 @@ import * as limits from "./limits.ts";
 
 export interface PodFilesConfig {
   readonly dataDirectory: string;
-  /** Addresses of the cluster's DNS service; none: it has no DNS. */
+  /** The addresses of the cluster's DNS service; empty if there is none. */
   readonly clusterDns: readonly string[];
   readonly clusterDomain: string;
 }
 
-/** The files that a container with a file system of its own gets beside its volumes. */
+/** The files that the kubelet provides to isolated containers in addition to their volumes. */
 export interface PodFiles {
   dns(pod: Readonly<Pod>): Promise<{ readonly dns: DnsSettings; readonly warnings: readonly DnsWarning[] }>;
   /**
-   * Passes a change of the host's resolv.conf since the last call on to running pods, the cluster's DNS servers among them.
-   * A file that a container has edited stays as it is.
-   * @param sandboxes lists the pods, each with the attempt of its sandbox
+   * Propagates changes of the host's resolv.conf to running pods, including the cluster's DNS servers. A file that a
+   * container has edited is left unchanged.
+   * @param sandboxes lists the pods, each with its sandbox's attempt number
    */
   followHostDns(sandboxes: () => Iterable<readonly [Readonly<Pod>, number]>): Promise<void>;
-  /** Writes the pod's /etc/hosts. @return where it lies */
+  /** Writes the pod's /etc/hosts. @return its path on the host */
   hosts(pod: Readonly<Pod>, podIP: string): Promise<string>;
   /** Creates a container's empty termination message file. @return its path */
   terminationMessageFile(podUid: string, container: string, attempt: number): Promise<string>;
-  /** The end of what it left; "" when there is nothing. */
+  /** Reads the tail of a container's termination message, or "" if there is none. */
   readTerminationMessage(podUid: string, container: string, attempt: number): Promise<string>;
 }
 
-/** All below `pods/UID` of the kubelet's directory, which goes with the pod. */
+/** Creates the manager of pod files. They are stored under `pods/UID`, which is removed with the pod. */
 export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
   const { dataDirectory, clusterDns, clusterDomain } = config;
 
-  /** systemd-resolved answers at the machine's loopback, which no pod reaches; whom it asks itself stands elsewhere. */
+  /** Reads the host's resolv.conf. Pods cannot reach systemd-resolved's loopback stub, so its upstream list is used. */
   async function hostResolvConf(): Promise<string> {
     const text = await readTextOrEmpty(disk, "/etc/resolv.conf");
     if (!/^nameserver\s+127\.0\.0\.53\s*$/m.test(text)) return text;
     return await readTextOrEmpty(disk, "/run/systemd/resolve/resolv.conf") || text;
   }
 
-  function wordsPath(podUid: string, container: string, attempt: number): string {
+  function terminationMessagePath(podUid: string, container: string, attempt: number): string {
     return `${dataDirectory}/pods/${podUid}/last-words/${container}-${attempt}`;
   }
 
-  /** Written in place: running containers have this very file mounted. */
+  /** Writes a file in place, not by rename, because running containers have it bind-mounted. */
   async function write(path: string, text: string, mode: number): Promise<void> {
     await disk.mkdir(path.slice(0, path.lastIndexOf("/")));
     await writeFile(disk, path, utf8(text));
@@ -58,7 +58,7 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
     return podDns(pod, podText(pod), { clusterServers: clusterDns, clusterDomain, host: parseResolvConf(hostText) });
   }
 
-  /** The host's texts from which the files of running pods may have been made. */
+  /** The versions of the host's resolv.conf from which running pods' files may have been generated. */
   const hostTexts = new Set<string>();
 
   return {
@@ -88,20 +88,20 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
       const text = hostNetwork === true
         ? nodeHosts(await readTextOrEmpty(disk, "/etc/hosts"), hostAliases)
         : managedHosts([podIP], podNames(pod, clusterDomain), hostAliases);
-      // Containers can write to it, and make it as long as they like.
+      // Bound the read, because containers can make the file arbitrarily large.
       if (fromUtf8(await readEnd(disk, path, utf8(text).length + 1)) !== text) await write(path, text, 0o644);
       return path;
     },
     async terminationMessageFile(podUid, container, attempt) {
-      const path = wordsPath(podUid, container, attempt);
+      const path = terminationMessagePath(podUid, container, attempt);
       // Any user of the container may write to it.
       await write(path, "", 0o666);
-      // The one before is still shown as the last state.
-      await disk.remove(wordsPath(podUid, container, attempt - 2));
+      // Keep the previous attempt's message, which is still reported in lastState.
+      await disk.remove(terminationMessagePath(podUid, container, attempt - 2));
       return path;
     },
     async readTerminationMessage(podUid, container, attempt) {
-      const path = wordsPath(podUid, container, attempt);
+      const path = terminationMessagePath(podUid, container, attempt);
       return fromUtf8(await readEnd(disk, path, limits.maxTerminationMessageBytes));
     },
   };

@@ -47,7 +47,7 @@ export class PodWorker {
   readonly #node: NodeContext;
   readonly #onDone: (uid: string) => void;
   readonly #memory: PodMemory;
-  /** The sum of the clock's steps that the memory's times include. */
+  /** The total of the clock steps that have already been applied to `#memory`. */
   #steppedMs: number;
   readonly #prober: Prober;
   /** The newest version of the pod, from the informer or from the response to our own write. */
@@ -141,7 +141,7 @@ export class PodWorker {
     // The informer may lag behind the response to our own write.
     if (known !== "" && seen !== "" && !atLeast(seen, known)) return;
     this.#apiUid = pod.metadata?.uid ?? null;
-    this.#pod = isStaticPod(this.#pod) ? reflected(this.#pod, pod) : pod;
+    this.#pod = isStaticPod(this.#pod) ? withMirrorStatus(this.#pod, pod) : pod;
     if (this.#syncType === "sync") this.#syncType = pod.metadata?.deletionTimestamp === undefined ? "update" : "kill";
     this.poke();
   }
@@ -395,10 +395,10 @@ export class PodWorker {
     const deadline = clock.monotonic() + graceSeconds * 1000;
     try {
       if (message !== null) await this.#announceStop({ ...effect, message });
-      // Even after a hook that took all the time, SIGTERM gets a moment.
+      // Allow the minimum grace after SIGTERM, even if the preStop hook used up the whole period.
       await runtime.stopContainer(id, Math.max(minimumGraceSeconds * 1000, deadline - clock.monotonic()));
     } catch (error) {
-      this.#memory.kills.delete(id); // so that the next step asks again
+      this.#memory.kills.delete(id); // Lets the next step retry the kill.
       throw error;
     }
   }
@@ -452,7 +452,7 @@ export class PodWorker {
 }
 
 /** Combines a static pod's manifest with the status of its mirror pod. */
-function reflected(pod: Readonly<PodObject>, { metadata = {}, status }: Readonly<PodObject>): PodObject {
+function withMirrorStatus(pod: Readonly<PodObject>, { metadata = {}, status }: Readonly<PodObject>): PodObject {
   const { resourceVersion, generation } = metadata;
   return {
     ...pod,

@@ -11,9 +11,9 @@ import type { ClockSteps } from "../platform/clock_steps.ts";
 
 export interface ProberDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly steps: Pick<ClockSteps, "rebase">;
-  /** Null when pods cannot be reached: then no probe is sent, and all count as successful. */
+  /** Null if pods are unreachable, in which case no probes run and all count as successful. */
   readonly handlers: HandlerDeps | null;
-  /** At most `limits.maxProbesAtOnce` of one kubelet run together. */
+  /** Limits the kubelet's concurrent probes to `limits.maxProbesAtOnce`. */
   readonly semaphore: Semaphore;
 }
 
@@ -26,7 +26,7 @@ interface Probed {
   held?: ProbeState;
 }
 
-/** The probes of one pod. Time passes here; what a result means is decided in `core/probes.ts`. */
+/** Schedules and runs one pod's probes. `core/probes.ts` interprets their results. */
 export class Prober {
   readonly #deps: ProberDeps;
   readonly #onChange: () => void;
@@ -39,7 +39,7 @@ export class Prober {
   #isQuiet = false;
   #stopped = false;
 
-  /** @param onFailure each failed try, for the Unhealthy event */
+  /** @param onFailure called after each failed run, to emit the Unhealthy event */
   constructor(
     deps: ProberDeps,
     onChange: () => void,
@@ -50,7 +50,7 @@ export class Prober {
     this.#onFailure = onFailure;
   }
 
-  /** Probes what runs, and nothing else. */
+  /** Starts probing newly running containers, and stops probing all others. */
   sync(pod: Readonly<Pod>, containers: readonly ObservedContainer[], podIP: string): void {
     this.#podIP = podIP;
     this.#isQuiet = pod.metadata?.annotations?.[quietStartupAnnotation] === "true";
@@ -90,7 +90,7 @@ export class Prober {
     if (nextMs !== Infinity && !this.#stopped) this.#readyTimer = timers.schedule(nextMs, this.#onChange);
   }
 
-  /** When the container started, on the monotonic clock, which all times of probes use. */
+  /** Returns the container's start time on the monotonic clock, which all probe times use. */
   #startedAt({ id, startedAtMs }: ObservedContainer): number {
     const { clock, steps } = this.#deps;
     return steps.rebase(id, startedAtMs) - clock.now() + clock.monotonic();
@@ -134,7 +134,7 @@ export class Prober {
     const startup = probed.probes.find((each) => each.kind === "startup");
     if (!mayRun(probe, startup?.result ?? true)) {
       if (probe.kind === "readiness") return void (probed.held = probe);
-      // Waits for the startup probe: look again when that may have changed.
+      // The startup probe has not passed yet, so check again later.
       probe.nextAtMs = clock.monotonic() + Math.min(probe.periodMs, startup?.periodMs ?? probe.periodMs);
       return this.#arm(probed, probe);
     }

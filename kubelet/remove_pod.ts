@@ -5,7 +5,7 @@ export async function removePod(uid: string, node: Pick<NodeContext, "runtime" |
   const { runtime, volumes } = node;
   const sandboxes = await runtime.listPodSandboxes(uid);
   for (const { id } of sandboxes) await runtime.stopPodSandbox(id);
-  // Before any directory goes: removing one goes into what is mounted below it.
+  // Unmount first, because a recursive removal would descend into mounted volumes.
   await volumes.unmount(uid);
   for (const { id } of sandboxes) await runtime.removePodSandbox(id);
   await volumes.tearDown(uid);

@@ -5,8 +5,8 @@ import type { NodeContext } from "./node_context.ts";
 import type { Resources } from "./runtime/types.ts";
 
 /**
- * Gives running containers other limits. What they share grows before they do, and shrinks after them.
- * @param before the pod with the resources that its containers have
+ * Applies new limits to running containers. The pod's cgroup grows before theirs and shrinks after them.
+ * @param pods the pod with its current (`before`) and desired (`after`) resources
  */
 export async function resizeContainers(
   node: Pick<NodeContext, "runtime" | "podPidsLimit">,
@@ -15,7 +15,7 @@ export async function resizeContainers(
   containers: readonly ResizedContainer[],
 ): Promise<void> {
   const { runtime, podPidsLimit } = node;
-  // Nothing bounds a plain process.
+  // Plain processes have no limits.
   if (!runtime.isolates) return;
   const [old, wanted] = [podResources(pods.before, podPidsLimit), podResources(pods.after, podPidsLimit)];
   await runtime.updateSandboxResources?.(sandboxId, larger(old, wanted));
@@ -25,7 +25,7 @@ export async function resizeContainers(
   await runtime.updateSandboxResources?.(sandboxId, wanted);
 }
 
-/** The larger of each; no limit is larger than any. */
+/** Returns the larger CPU and memory limits of the two. An absent limit is infinite. */
 function larger(a: Resources, b: Resources): Resources {
   const { cpuLimitMillis, memoryLimitBytes, ...rest } = b;
   const cpu = Math.max(a.cpuLimitMillis ?? Infinity, cpuLimitMillis ?? Infinity);

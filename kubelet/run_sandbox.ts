@@ -9,7 +9,7 @@ import type { NodeContext } from "./node_context.ts";
 import type { SandboxConfig } from "./runtime/types.ts";
 import { type Failure, setUpVolumes } from "./start_container.ts";
 
-/** Volumes, then the sandbox; events in the kubelet's words. @return why there is none; null: it runs. Never rejects. */
+/** Sets up the volumes and then the sandbox, emitting upstream's events. Returns the failure or null; never rejects. */
 export async function runPodSandbox(
   node: NodeContext,
   pod: Readonly<Pod>,

@@ -10,14 +10,14 @@ export interface ProbeState {
   readonly timeoutMs: number;
   readonly successThreshold: number;
   readonly failureThreshold: number;
-  /** Not before this time. */
+  /** The earliest time of the next run. */
   nextAtMs: number;
-  /** Results in a row of the kind `lastOutcome`. */
+  /** The number of consecutive runs that ended with `lastOutcome`. */
   run: number;
   lastOutcome: boolean | null;
-  /** The probe's current result. Readiness begins as false, liveness as true, and startup as false. */
+  /** The probe's current result. It starts as true for liveness, and as false for readiness and startup. */
   result: boolean;
-  /** A startup probe that has succeeded, and any probe whose container is to be killed, does not run again. */
+  /** Whether the probe has finished: a startup probe succeeded, or a failure is killing the container. */
   done: boolean;
 }
 
@@ -39,7 +39,7 @@ export function createProbe(kind: ProbeKind, spec: Readonly<Probe>, startedAtMs:
   };
 }
 
-/** Takes the outcome of one try into account. @returns whether `result` changed, or a startup or liveness probe gave up */
+/** Records one run's outcome. @returns whether `result` changed, or a startup or liveness probe finished */
 export function recordProbe(probe: ProbeState, outcome: boolean, nowMs: number): boolean {
   probe.nextAtMs = nowMs + probe.periodMs;
   if (probe.lastOutcome === outcome) {
@@ -53,7 +53,7 @@ export function recordProbe(probe: ProbeState, outcome: boolean, nowMs: number):
   const before = probe.result;
   probe.result = outcome;
   if (probe.kind === "startup") {
-    // Success ends it; failure at the threshold kills the container, whose next instance gets a probe of its own.
+    // Either outcome ends a startup probe. After a failure, the restarted container gets a new one.
     probe.done = true;
     return true;
   }
@@ -64,12 +64,12 @@ export function recordProbe(probe: ProbeState, outcome: boolean, nowMs: number):
   return before !== outcome;
 }
 
-/** Whether the failure that is about to be recorded deserves an Event. @param isQuiet the pod has `quietStartupAnnotation` */
+/** Returns whether the next failure should emit an Event. @param isQuiet the pod has `quietStartupAnnotation` */
 export function isWorthAnEvent(probe: ProbeState, isQuiet: boolean): boolean {
   return !isQuiet || probe.kind !== "startup" || probe.run + 1 >= probe.failureThreshold / 2;
 }
 
-/** Startup first; the others wait for it. */
+/** Returns whether a probe may run. Liveness and readiness probes wait for the startup probe to succeed. */
 export function mayRun(probe: ProbeState, started: boolean): boolean {
   return !probe.done && (probe.kind === "startup" ? !started : started);
 }

@@ -4,9 +4,9 @@ import type { Secret } from "../../api/gen/types.ts";
 import { dig, isRecord, text } from "../../api/json_value.ts";
 import { tryParseJson } from "../../base/json.ts";
 
-/** A login for one registry, or for a path in it. */
+/** The credentials for a registry, or for a path within it. */
 export interface RegistryLogin {
-  /** Host with its port, and a path: `quay.io/coreos`, `*.example.com`. */
+  /** The host pattern, with optional port and path: `quay.io/coreos` or `*.example.com`. */
   readonly place: string;
   readonly username: string;
   readonly password: string;
@@ -15,7 +15,7 @@ export interface RegistryLogin {
 
 const dockerHub = "index.docker.io";
 
-/** The logins of a pull secret; none for Secrets of other types, and for what cannot be read. */
+/** Returns the credentials in a pull secret; none if it has another type or is malformed. */
 export function loginsOf(secret: Readonly<Secret>): RegistryLogin[] {
   const config = (key: string) => tryParseJson(fromBase64(secret.data?.[key] ?? ""));
   if (secret.type === "kubernetes.io/dockerconfigjson") return loginsIn(dig(config(".dockerconfigjson"), "auths"));
@@ -33,7 +33,7 @@ function fromBase64(text: string): string {
 function loginsIn(auths: unknown): RegistryLogin[] {
   if (!isRecord(auths)) return [];
   return Object.entries(auths).flatMap(([registry, entry]) => {
-    const place = placeOf(registry);
+    const place = normalizeRegistry(registry);
     if (place === null || !isRecord(entry)) return [];
     const { username, password, auth, identitytoken } = entry;
     const plain = typeof auth === "string" && auth !== "" ? fromBase64(auth) : "";
@@ -48,8 +48,8 @@ function loginsIn(auths: unknown): RegistryLogin[] {
   });
 }
 
-/** `https://index.docker.io/v1/` is the host alone: the paths of the registry's own protocol say nothing. */
-function placeOf(registry: string): string | null {
+/** Normalizes a registry key by stripping the scheme and API prefix, as in `https://index.docker.io/v1/`. */
+function normalizeRegistry(registry: string): string | null {
   const match = /^(?:https?:\/\/)?([^/?#\s]+)(\/[^?#\s]*)?$/.exec(registry);
   if (match === null) return null;
   const path = (match[2] ?? "").replace(/^\/v[12]\//, "/");
@@ -71,7 +71,7 @@ export function credentialsFor(image: string, logins: readonly RegistryLogin[]):
   return matching.toSorted((a, b) => a.place < b.place ? 1 : a.place > b.place ? -1 : 0);
 }
 
-/** Label by label of the host, where `*` stands for any characters of one label; the path is a beginning. */
+/** Returns whether a registry pattern matches an image. Host labels are globbed one by one; the path is a prefix. */
 function covers(place: string, image: string): boolean {
   const [pattern, path] = split(place);
   const [host, rest] = split(image);
@@ -88,7 +88,7 @@ function split(reference: string): [host: string, path: string] {
   return slash < 0 ? [reference, ""] : [reference.slice(0, slash), reference.slice(slash)];
 }
 
-/** In time that grows with the product of both lengths, whatever the pattern. */
+/** Matches a glob with `*` wildcards, in O(glob length × label length) for any pattern. */
 function matches(glob: string, label: string): boolean {
   let [at, i, star, from] = [0, 0, -1, 0];
   while (i < label.length) {

@@ -8,8 +8,8 @@ import { hostPortsOf } from "./isolation.ts";
 const known = new WeakMap<object, string | null>();
 
 /**
- * Why the node cannot count with a pod; null: it can. Admission, eviction and statistics go over all pods at once, so one that
- * was stored past validation must be left out of them, or it would fail them for every pod.
+ * Returns why a pod's spec cannot be parsed, or null if it can. Admission, eviction and statistics iterate over all
+ * pods, so one invalid pod that bypassed validation must be excluded or it would break them all.
  */
 export function whyUnreadable(pod: Readonly<Pod>): string | null {
   return known.getOrInsertComputed(pod, () => tryReading(pod));

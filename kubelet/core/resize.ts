@@ -7,7 +7,7 @@ import type { Effect, PodMemory, ResizedContainer, ResizeRefusal, StepInput } fr
 
 const resizable = ["cpu", "memory"] as const;
 
-/** Whether the node has the resources for the pod as its spec wants it now. */
+/** Returns why the node cannot grant the resources in the pod's current spec, or null if it can. */
 export function refuseResize(
   pod: Readonly<Pod>,
   others: readonly Readonly<Pod>[],
@@ -23,19 +23,21 @@ export function refuseResize(
     return { reason: "Infeasible", message: `Node didn't have enough capacity: ${name}, ${amounts}` };
   }
   const rejection = admit(pod, others, node);
-  // Host ports and affinity were looked at when the pod came.
+  // Only resource failures matter: host ports and affinity were checked at admission.
   return rejection?.reason.startsWith("OutOf") ? { reason: "Deferred", message: rejection.message } : null;
 }
 
 /**
- * Brings running containers to the resources that the spec gives them (KEP-1287). Those whose `resizePolicy` asks for it
- * are killed, and start again with them. @returns effects; sets when to look again in `wakeAt`
+ * Returns the effects that resize running containers to their spec (KEP-1287), restarting those whose `resizePolicy`
+ * requires it. @param wakeAt schedules the next check
  */
 export function planResize(input: StepInput, memory: PodMemory, wakeAt: (timeMs: number) => void): Effect[] {
   const { resize } = memory;
   const wanted = resizableContainers(input.pod);
   for (const container of wanted) {
-    if (!memory.allocated.has(container.name)) memory.allocated.set(container.name, alreadyGiven(input.pod, container));
+    if (!memory.allocated.has(container.name)) {
+      memory.allocated.set(container.name, currentResources(input.pod, container));
+    }
   }
   if (memory.inFlight.has("resize")) return [];
   const changed = wanted.filter(({ name, resources }) => differing(memory.allocated.get(name), resources).length > 0);
@@ -49,7 +51,7 @@ export function planResize(input: StepInput, memory: PodMemory, wakeAt: (timeMs:
   }
   resize.pending = input.refuseResize();
   if (resize.pending !== null) {
-    resize.error = null; // of a size that is no longer wanted
+    resize.error = null; // The error belonged to a superseded resize.
     resize.retryAtMs = input.now + input.timings.configRetryMs;
     wakeAt(resize.retryAtMs);
     return [];
@@ -80,7 +82,7 @@ export function planResize(input: StepInput, memory: PodMemory, wakeAt: (timeMs:
   return effects;
 }
 
-/** The shell's report. @param error null: the containers have what was wanted */
+/** Records the result of a resize effect. @param error null on success */
 export function resizeEnded(
   input: Pick<StepInput, "timings" | "now">,
   memory: PodMemory,
@@ -97,8 +99,8 @@ function resizableContainers(pod: Readonly<Pod>): Container[] {
   return [...(pod.spec?.initContainers ?? []).filter(isSidecar), ...pod.spec?.containers ?? []];
 }
 
-/** After a restart of the kubelet the status knows what a running container has. */
-function alreadyGiven(pod: Readonly<Pod>, container: Readonly<Container>): ResourceRequirements {
+/** Returns a container's current resources. After a kubelet restart, they are recovered from the pod's status. */
+function currentResources(pod: Readonly<Pod>, container: Readonly<Container>): ResourceRequirements {
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
   const status = [...initContainerStatuses, ...containerStatuses].find((each) => each.name === container.name);
   return status?.resources ?? container.resources ?? {};
@@ -110,7 +112,7 @@ function differing(a: ResourceRequirements | undefined, b: ResourceRequirements 
   );
 }
 
-/** The pod with the resources that its containers have, or are to be started with. */
+/** Returns a copy of the pod whose containers have their allocated resources instead of the desired ones. */
 export function allocatedPod(pod: Readonly<Pod>, memory: PodMemory): Readonly<Pod> {
   const { spec } = pod;
   if (spec === undefined) return pod;
@@ -153,7 +155,7 @@ export function resizeConditions({ resize, inFlight }: PodMemory): Pick<PodCondi
   return conditions;
 }
 
-/** The message of the events about a resize, in upstream's form. */
+/** Formats the message of a resize event as upstream does. */
 export function resizeMessage(what: string, pod: Readonly<Pod>, error?: string): string {
   const listed = (containers: readonly Container[] | undefined) =>
     containers?.map(({ name, resources = {} }) => ({ name, resources }));

@@ -2,8 +2,8 @@ import type { Container } from "../../api/gen/types.ts";
 import { tryParseQuantity } from "../../api/quantity.ts";
 
 /**
- * A container's limit or request as the downward API gives it: divided, rounded up. A limit that is not set is the
- * node's allocatable amount. Null for a resource that is not offered or a divisor that is not a quantity.
+ * Returns a limit or request for the downward API, divided by the divisor and rounded up. An unset limit defaults to
+ * the node's allocatable amount. Returns null for an unsupported resource or an invalid divisor.
  */
 export function resourceFieldText(
   container: Readonly<Container>,

@@ -1,11 +1,11 @@
-/** The rule RestartAllContainers (KEP-5532): a pod starts over, init containers first, in the sandbox that it has. */
+/** The restart action of KEP-5532: the pod restarts from its init containers, keeping its sandbox. */
 import type { Container, PodSpec } from "../../api/gen/types.ts";
 import { actionAfter } from "./containers.ts";
 import type { ObservedContainer, ObservedPod, PodMemory } from "./types.ts";
 
 const action = "RestartAllContainers";
 
-/** Containers for debugging take no part. */
+/** Returns the init and regular containers. Ephemeral containers are not restarted. */
 function inStartOrder(spec: Readonly<PodSpec>): Container[] {
   return [...spec.initContainers ?? [], ...spec.containers];
 }
@@ -17,8 +17,9 @@ export function mayRestartAll(spec: Readonly<PodSpec>): boolean {
 }
 
 /**
- * Notes in `memory` which instances belong to an earlier round, and whether one is ending.
- * @return those that must end before the next round begins
+ * Tracks RestartAllContainers, where each restart begins a new round, and marks earlier rounds' instances as superseded
+ * in `memory`.
+ * @return the running instances that must stop before the next round begins
  */
 export function followRounds(spec: Readonly<PodSpec>, observed: ObservedPod, memory: PodMemory): ObservedContainer[] {
   if (!mayRestartAll(spec)) return [];
@@ -28,7 +29,7 @@ export function followRounds(spec: Readonly<PodSpec>, observed: ObservedPod, mem
     state === "exited" && order.some((each) => each.name === name && actionAfter(each, exitCode) === action)
   );
   const superseded = memory.superseded ??= new Set(
-    triggers.flatMap((trigger) => endedWith(trigger, all, order[0]?.name)),
+    triggers.flatMap((trigger) => supersededBy(trigger, all, order[0]?.name)),
   );
   if (!memory.isRestartingAll && triggers.every(({ id }) => superseded.has(id))) return [];
   memory.superseded = new Set(all.map(({ id }) => id));
@@ -37,8 +38,15 @@ export function followRounds(spec: Readonly<PodSpec>, observed: ObservedPod, mem
   return running;
 }
 
-/** For a new kubelet: an earlier one has acted on `trigger` if the pod's first container was made again after it. */
-function endedWith(trigger: ObservedContainer, all: readonly ObservedContainer[], first: string | undefined): string[] {
+/**
+ * Returns the instances that `trigger` superseded before a kubelet restart. The trigger was already handled if the
+ * pod's first container was recreated after it exited.
+ */
+function supersededBy(
+  trigger: ObservedContainer,
+  all: readonly ObservedContainer[],
+  first: string | undefined,
+): string[] {
   const later = all.filter((each) =>
     each !== trigger && each.name === first && each.createdAtMs >= trigger.finishedAtMs
   );
@@ -47,7 +55,7 @@ function endedWith(trigger: ObservedContainer, all: readonly ObservedContainer[]
   return all.filter((each) => each === trigger || each.createdAtMs < begunMs).map(({ id }) => id);
 }
 
-/** The pod without the instances of earlier rounds. */
+/** Returns the observed pod without the instances that RestartAllContainers superseded. */
 export function thisRound(observed: ObservedPod, { superseded }: PodMemory): ObservedPod {
   return superseded === null
     ? observed

@@ -3,8 +3,8 @@ import type { ContainerIsolation } from "./isolation_types.ts";
 import { podText } from "./containers.ts";
 
 /**
- * Derives a container's privileges from its own security context and, where that is silent, the pod's.
- * @param seccompDirectory where `Localhost` profiles lie
+ * Derives a container's privileges from its security context, falling back to the pod's.
+ * @param seccompDirectory the directory of `Localhost` profiles
  * @throws RangeError for a Localhost profile without a file
  */
 export function securityOf(
@@ -29,7 +29,7 @@ export function securityOf(
       add: (own.capabilities?.add ?? []).map(capabilityName),
       drop: (own.capabilities?.drop ?? []).map(capabilityName),
     },
-    // Only a container that says `false` gets no_new_privs.
+    // no_new_privs is set only if the field is explicitly false.
     allowPrivilegeEscalation: own.allowPrivilegeEscalation ?? true,
     readOnlyRoot: own.readOnlyRootFilesystem ?? false,
     seccomp: privileged
@@ -44,7 +44,7 @@ function capabilityName(name: string): string {
   return upper.startsWith("CAP_") ? upper.slice(4) : upper;
 }
 
-/** Without a word on it a container is unconfined, as with a kubelet whose `seccompDefault` is off. */
+/** Resolves a seccomp profile. The default is Unconfined, as upstream when `seccompDefault` is off. */
 function seccompOf(profile: SeccompProfile | undefined, directory: string): ContainerIsolation["seccomp"] {
   if (profile?.type === "RuntimeDefault") return { type: "RuntimeDefault" };
   if (profile?.type !== "Localhost") return { type: "Unconfined" };
@@ -56,8 +56,8 @@ function seccompOf(profile: SeccompProfile | undefined, directory: string): Cont
 }
 
 /**
- * Why `runAsNonRoot` forbids the container; null when it may run.
- * @param imageUser `USER` of the image; undefined: the runtime has no images, hence no users of theirs
+ * Returns why `runAsNonRoot` forbids the container, or null if it may run.
+ * @param imageUser the image's `USER`, or undefined if the runtime has no images
  */
 export function rootRefusal(
   pod: Readonly<Pod>,

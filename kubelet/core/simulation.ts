@@ -7,7 +7,7 @@ type Annotation = "ready-after" | "never-ready" | "exit-code" | "exit-after" | "
 
 export interface SimulatedExit {
   readonly code: number;
-  /** Absent: as soon as it was seen running. */
+  /** The delay before the exit. If absent, the container exits once it has been observed running. */
   readonly afterMs?: number;
 }
 
@@ -24,7 +24,7 @@ function read<T>(
   return value;
 }
 
-const durationMsMax = 24 * 24 * 3_600_000; // A timer's delay has 31 bits.
+const durationMsMax = 24 * 24 * 3_600_000; // Timer delays are limited to 31 bits.
 
 function duration(pod: Readonly<Pod>, name: Annotation): number | undefined {
   return read(pod, name, "a duration such as 5s, of at most 576h", (text) => {
@@ -38,13 +38,16 @@ function isOn(pod: Readonly<Pod>, name: Annotation): boolean {
     false;
 }
 
-/** How long after its start a container is ready; Infinity: never. @throws Error that names a bad annotation */
+/** Returns the delay until a container is ready, or Infinity for never. @throws Error for a bad annotation */
 export function simulatedReadyAfterMs(pod: Readonly<Pod>): number {
   const afterMs = duration(pod, "ready-after") ?? 0;
   return isOn(pod, "never-ready") ? Infinity : afterMs;
 }
 
-/** Undefined: the container runs until it is stopped. Init containers always succeed. @throws as above */
+/**
+ * Returns a container's scripted exit, or undefined if it runs until stopped. Init containers always succeed. @throws
+ * Error for a bad annotation
+ */
 export function simulatedExit(pod: Readonly<Pod>, container: string): SimulatedExit | undefined {
   const natural = runsToItsEnd(pod, container) ? { code: 0 } : undefined;
   if (!pod.spec?.containers.some(({ name }) => name === container)) return natural;
@@ -60,7 +63,7 @@ export function simulatedExit(pod: Readonly<Pod>, container: string): SimulatedE
   return code === undefined ? natural : { code };
 }
 
-/** `read()`, or `otherwise` where an annotation is bad. Starting a container reports that. */
+/** Returns `read()`, or `otherwise` if an annotation is invalid. That error is reported at container start. */
 export function unlessInvalid<T>(read: () => T, otherwise: T): T {
   try {
     return read();

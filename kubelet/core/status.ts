@@ -18,13 +18,13 @@ import { resizeConditions, resourceStatus } from "./resize.ts";
 import { mayRestartAll } from "./restart_all.ts";
 import type { ObservedContainer, PodMemory, StepInput } from "./types.ts";
 
-/** How long a failed pull shows as ErrImagePull before it shows as ImagePullBackOff, and a failed start as what it was. */
+/** How long the status shows a pull or start error before it changes to the back-off reason. */
 const errorShownMs = 2000;
 
 /** The limit on the termination messages of all of a pod's containers together. */
 const maxMessageBytes = 12 * 1024;
 
-/** A container's part of what all may say. */
+/** Returns a container's termination message, truncated to its share of the pod's limit. */
 function messageOf(input: StepInput, { message }: ObservedContainer): string {
   const maxBytes = Math.floor(maxMessageBytes / Math.max(1, allContainers(input.pod.spec).length));
   return message.length <= maxBytes / 3 ? message : fromUtf8(utf8(message).subarray(0, maxBytes));
@@ -64,18 +64,18 @@ function waitingState(input: StepInput, memory: PodMemory, spec: Readonly<Contai
   return waiting((input.pod.spec?.initContainers ?? []).length === 0 ? "ContainerCreating" : "PodInitializing");
 }
 
-/** When a crashed container may start again. */
+/** Returns the earliest time at which a crashed container may restart. */
 export function crashRetryAt(input: StepInput, memory: PodMemory, container: ObservedContainer): number {
   const { restartBackoffMs: initialMs, restartBackoffMaxMs: maxMs } = input.timings;
   return retryAt(memory.crashBackoff.get(container.name), finishedAt(input, container), { initialMs, maxMs });
 }
 
-/** When a container ended, on the clock as it is set now. */
+/** Returns a container's exit time, adjusted for any clock step since then. */
 export function finishedAt({ rebase }: StepInput, { finishedAtMs }: ObservedContainer): number {
   return rebase?.(finishedAtMs) ?? finishedAtMs;
 }
 
-/** Until when a container whose program could not be started says why, before it says when it is tried again. */
+/** Returns the time until which the status shows a StartError instead of CrashLoopBackOff. */
 export function startErrorShownUntil(input: StepInput, container: ObservedContainer): number {
   return container.reason === "StartError" ? finishedAt(input, container) + errorShownMs : 0;
 }
@@ -90,7 +90,7 @@ function crashLoop(input: StepInput, memory: PodMemory, spec: Readonly<Container
 
 interface ContainerRole {
   readonly kind: "init" | "ordinary" | "ephemeral";
-  /** The pod has to end: nothing restarts. */
+  /** Whether the pod is terminating, so that nothing restarts. */
   readonly ending: boolean;
 }
 
@@ -163,7 +163,7 @@ function containerStatus(
   return status;
 }
 
-/** Pod phase from its containers' states, as the pod lifecycle documentation defines it. */
+/** Computes the pod's phase from its container states, as the pod lifecycle documentation defines it. */
 export function phaseOf(
   spec: Readonly<PodSpec>,
   init: readonly ContainerStatus[],
@@ -179,7 +179,7 @@ export function phaseOf(
     const state = status?.state;
     if (isSidecar(container)) {
       if (status?.started !== true && !initialized && state?.terminated === undefined) pendingInit++;
-      // A pod whose containers have ended runs for as long as a sidecar does.
+      // A running sidecar keeps the pod in the Running phase.
       if (state?.running !== undefined) running++;
       return;
     }
@@ -253,10 +253,10 @@ function podReady(pod: Readonly<Pod>, ready: Condition): Condition {
   return { type: "Ready", status: "False", reason: "ReadinessGatesNotReady", message: missing.join(", ") };
 }
 
-function initializedCondition(spec: Readonly<PodSpec>, status: PodStatus, past: boolean): Condition {
+function initializedCondition(spec: Readonly<PodSpec>, status: PodStatus, isInitialized: boolean): Condition {
   const type = "Initialized";
   if (status.phase === "Succeeded") return { type, status: "True", reason: "PodCompleted" };
-  if (past) return { type, status: "True" };
+  if (isInitialized) return { type, status: "True" };
   const incomplete: string[] = [];
   (spec.initContainers ?? []).forEach((container, i) => {
     const each = status.initContainerStatuses?.[i];
@@ -273,11 +273,11 @@ function initializedCondition(spec: Readonly<PodSpec>, status: PodStatus, past: 
 }
 
 /**
- * Adds the transition time: the old one while the status text stays the same. Old is what was said last, and only for
- * a kubelet that has said nothing yet what the API has: the API is behind while a write is under way, and times derived
- * from it would answer each other for ever.
+ * Adds each condition's transition time, which changes only with its status. The baseline is what this kubelet last
+ * reported, and the API object only at first: the API lags during a write, so using it would cause an endless update
+ * loop.
  */
-function dated(input: StepInput, memory: PodMemory, conditions: readonly Condition[]): PodCondition[] {
+function withTransitionTimes(input: StepInput, memory: PodMemory, conditions: readonly Condition[]): PodCondition[] {
   const before = input.pod.status?.conditions ?? [];
   const generation = input.pod.metadata?.generation;
   for (const type of memory.conditions.keys()) {
@@ -295,16 +295,16 @@ function dated(input: StepInput, memory: PodMemory, conditions: readonly Conditi
   });
 }
 
-/** The pod's whole status, but for conditions that others own. */
+/** Computes the pod's full status, except for conditions that other components own. */
 export function statusOf(input: StepInput, memory: PodMemory): PodStatus {
   const { pod, observed } = input;
   const spec: Readonly<PodSpec> = pod.spec ?? { containers: [] };
-  const past = pastInit(spec, observed);
-  const quiet = !observed.containers.some((each) => each.state === "running");
+  const isInitialized = pastInit(spec, observed);
+  const isNothingRunning = !observed.containers.some((each) => each.state === "running");
   const terminal = pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
   // The pod's containers were removed to free disk space, so the reported status is all that is known.
   if (terminal && pod.status !== undefined && observed.containers.length === 0) return pod.status;
-  const ending = quiet && (memory.terminatingSinceMs >= 0 || memory.failure !== null || terminal);
+  const ending = isNothingRunning && (memory.terminatingSinceMs >= 0 || memory.failure !== null || terminal);
   const init = (spec.initContainers ?? []).map((each) =>
     containerStatus(input, memory, each, { kind: "init", ending })
   );
@@ -313,14 +313,14 @@ export function statusOf(input: StepInput, memory: PodMemory): PodStatus {
     .map((each) => containerStatus(input, memory, each, { kind: "ephemeral", ending }));
   const sandbox = currentSandbox(observed);
   const ip = sandbox?.ip ?? pod.status?.podIP ?? "";
-  // Others take a pod that has failed for one that holds nothing any more.
-  const failure = quiet ? memory.failure : null;
-  // A phase that is final stays: what the kubelet sees after it no longer counts.
+  // Report Failed only once nothing runs, because other components assume that a failed pod holds no resources.
+  const failure = isNothingRunning ? memory.failure : null;
+  // A terminal phase never changes, whatever is observed afterwards.
   const phase = failure !== null
     ? "Failed"
     : terminal
     ? pod.status?.phase
-    : phaseOf(spec, init, containers, ending, past);
+    : phaseOf(spec, init, containers, ending, isInitialized);
   const generation = pod.metadata?.generation;
   const status: PodStatus = {
     phase: phase ?? "Pending",
@@ -334,12 +334,12 @@ export function statusOf(input: StepInput, memory: PodMemory): PodStatus {
   };
   if (init.length > 0) status.initContainerStatuses = init;
   if (ephemeral.length > 0) status.ephemeralContainerStatuses = ephemeral;
-  // A pod that was never admitted has no containers to speak of.
+  // A pod that was never admitted has no container statuses.
   if (memory.failure === null || observed.containers.length > 0) status.containerStatuses = containers;
   const ready = containersReady(spec, status);
-  status.conditions = dated(input, memory, [
+  status.conditions = withTransitionTimes(input, memory, [
     { type: "PodReadyToStartContainers", status: sandbox === undefined ? "False" : "True" },
-    initializedCondition(spec, status, past),
+    initializedCondition(spec, status, isInitialized),
     podReady(pod, ready),
     ready,
     { type: "PodScheduled", status: "True" },
@@ -363,7 +363,7 @@ function allRestarting({ phase }: PodStatus, { isRestartingAll }: PodMemory): Co
   };
 }
 
-/** This condition tells controllers that the pod's own program did not fail. */
+/** Returns the DisruptionTarget condition, which tells controllers that the workload itself did not fail. */
 function disrupted(message: string): Condition {
   return { type: "DisruptionTarget", status: "True", reason: "TerminationByKubelet", message };
 }

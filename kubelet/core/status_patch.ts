@@ -1,7 +1,7 @@
 import type { PodCondition, PodStatus } from "../../api/gen/types.ts";
 
-/** Fields of the status that the kubelet owns: what it does not say is taken away. */
-const owned = [
+/** The status fields that the kubelet owns. A patch clears those that the new status omits. */
+const ownedFields = [
   "phase",
   "reason",
   "message",
@@ -15,12 +15,12 @@ const owned = [
   "ephemeralContainerStatuses",
 ] as const satisfies readonly (keyof PodStatus)[];
 
-/** Conditions of the kubelet's that are there only while they hold. */
-const passing: ReadonlySet<string> = new Set(["PodResizePending", "PodResizeInProgress"]);
+/** The kubelet's conditions that are removed, not set to False, when they no longer apply. */
+const transientConditions: ReadonlySet<string> = new Set(["PodResizePending", "PodResizeInProgress"]);
 
 const conditionFields = ["status", "reason", "message", "observedGeneration", "lastTransitionTime"] as const;
 
-/** Equal as JSON; an absent field and `undefined` are one, and so are absent and empty records. */
+/** Compares values as JSON, treating absent, `undefined` and empty objects as equal. */
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return isEmpty(a) && isEmpty(b);
@@ -38,12 +38,12 @@ function isEmpty(value: unknown): boolean {
 }
 
 /**
- * The strategic merge patch that turns `before` into `after` where the kubelet owns it; null when nothing differs.
- * Conditions merge by type, so those that others own stay; addresses merge by ip, so old ones are deleted by name.
+ * Returns the strategic merge patch for the kubelet's fields, or null if nothing changed. Conditions merge by type,
+ * which preserves those of other owners. Addresses merge by IP, so old ones are deleted explicitly.
  */
 export function statusPatch(before: Readonly<PodStatus>, after: Readonly<PodStatus>): Record<string, unknown> | null {
   const patch: Record<string, unknown> = {};
-  for (const field of owned) {
+  for (const field of ownedFields) {
     if (!sameJson(before[field], after[field])) patch[field] = after[field] ?? null;
   }
   for (const field of ["podIPs", "hostIPs"] as const) {
@@ -62,7 +62,7 @@ export function statusPatch(before: Readonly<PodStatus>, after: Readonly<PodStat
       : [conditionPatch(old, condition)];
   });
   const gone = (before.conditions ?? [])
-    .filter(({ type }) => passing.has(type) && !after.conditions?.some((each) => each.type === type))
+    .filter(({ type }) => transientConditions.has(type) && !after.conditions?.some((each) => each.type === type))
     .map(({ type }) => ({ $patch: "delete", type }));
   if (conditions.length + gone.length > 0) patch.conditions = [...conditions, ...gone];
   return Object.keys(patch).length === 0 ? null : patch;

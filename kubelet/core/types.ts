@@ -15,17 +15,17 @@ export interface ObservedContainer {
   readonly id: string;
   /** The container's name in the pod's spec. */
   readonly name: string;
-  /** 0 for the first start; the API's restartCount. */
+  /** The instance number, starting at 0. It is reported as `restartCount`. */
   readonly attempt: number;
   readonly state: "created" | "running" | "exited";
   readonly createdAtMs: number;
   readonly startedAtMs: number;
   readonly finishedAtMs: number;
   readonly exitCode: number;
-  /** `Completed`, `Error`, `StartError`, ...; "" lets the status derive it from the exit code. */
+  /** A reason such as `Completed`, `Error` or `StartError`. If empty, it is derived from the exit code. */
   readonly reason: string;
   readonly message: string;
-  /** The host's problem that made the container fail, if it is known. It is reported in an event. */
+  /** The host problem that made the container fail, if known. It is reported in an event. */
   readonly cause?: string;
   readonly image: string;
   readonly imageId: string;
@@ -38,13 +38,13 @@ export interface ObservedPod {
   readonly containers: readonly ObservedContainer[];
 }
 
-/** A failed try to start a container: it has no runtime record, so the status speaks of this instead. */
+/** A failed attempt to start a container. The runtime has no record of it, so the status is built from this. */
 export interface StartFailure {
   readonly kind: "image" | "config" | "create";
   /** `ErrImagePull`, `ErrImageNeverPull`, `InvalidImageName`, `CreateContainerConfigError`, `CreateContainerError`. */
   readonly reason: string;
   readonly message: string;
-  /** That was not to be had, where it is not the container's own. */
+  /** The image that failed to pull, if it is not the container's own. */
   readonly image?: string;
   readonly atMs: number;
   readonly retryAtMs: number;
@@ -55,49 +55,47 @@ export interface ProbeResults {
   readonly ready: ReadonlyMap<string, boolean>;
   /** True once the startup probe has succeeded. */
   readonly started: ReadonlyMap<string, boolean>;
-  /** Containers to be killed: why. `terminationGracePeriodSeconds` is the probe's own, when it has one. */
+  /** The containers to kill, with the failed probe's kind and its `terminationGracePeriodSeconds`, if set. */
   readonly unhealthy: ReadonlyMap<string, { readonly kind: "liveness" | "startup"; readonly graceSeconds?: number }>;
 }
 
 export interface PodFailure {
   readonly reason: string;
   readonly message: string;
-  /** Absent: the pod's own. */
+  /** Defaults to the pod's grace period. */
   readonly graceSeconds?: number;
-  /** Why the node is at fault, not the pod: controllers may make another one without counting this. */
+  /** The DisruptionTarget message, set if the node is at fault. Controllers need not count that as a pod failure. */
   readonly disruption?: string;
 }
 
-/**
- * The kubelet's memory of a pod between steps. `step` changes it, and the shell records the results of effects in it.
- */
+/** The kubelet's per-pod state between steps. `step` mutates it, and the pod worker records effect results in it. */
 export interface PodMemory {
-  /** Effects under way: `sandbox`, `start:NAME`, `resize`. */
+  /** The effects in progress: `sandbox`, `start:NAME` or `resize`. */
   readonly inFlight: Set<string>;
-  /** Containers being killed: when SIGKILL comes, milliseconds since the epoch. */
+  /** The SIGKILL deadline of each container that is being stopped, in milliseconds since the epoch. */
   readonly kills: Map<string, number>;
-  /** Sidecars that were told that their end comes: whether their preStop hook has ended. */
+  /** The sidecars whose preStop hook has been started, and whether it has finished. */
   readonly prepared: Map<string, boolean>;
   readonly crashBackoff: Map<string, CrashBackoff>;
   readonly imageBackoff: Map<string, CrashBackoff>;
   readonly startFailures: Map<string, StartFailure>;
-  /** Back-off events already said: container name to the time of the wait it was said for. */
+  /** The retry time for which a BackOff event was last emitted, by container name. It prevents duplicates. */
   readonly backoffReported: Map<string, number>;
-  /** Names of the containers whose `cause` an event has told. */
+  /** The names of the containers whose `cause` has been reported in an event. */
   readonly causesSaid: Set<string>;
-  /** Set when the node gives the pod up: admission, deadline. The pod ends, becomes Failed and stays so. */
+  /** Set when the node fails the pod, for example at admission or its deadline. The pod then ends as Failed. */
   failure: PodFailure | null;
-  /** Set at first sight; the API's startTime wins. */
+  /** When the kubelet first saw the pod. A `startTime` in the API takes precedence. */
   startTimeMs: number;
-  /** Conditions as the kubelet said them last, by type. The API may be behind them. */
+  /** The conditions that the kubelet last reported, by type. The API object may lag behind them. */
   readonly conditions: Map<string, Pick<PodCondition, "status" | "lastTransitionTime">>;
-  /** When the kubelet first saw that the pod has to end; -1 before. */
+  /** When the kubelet first saw that the pod must terminate, or -1 until then. */
   terminatingSinceMs: number;
-  /** Ids of the instances that RestartAllContainers has put behind; null: not looked at, or the pod has no such rule. */
+  /** The IDs of instances superseded by RestartAllContainers. Null until computed, or if no rule uses it. */
   superseded: ReadonlySet<string> | null;
-  /** Some of them still run. */
+  /** Whether a RestartAllContainers is still waiting for superseded instances to stop. */
   isRestartingAll: boolean;
-  /** Resources that containers have, or will be started with: the spec may want others. */
+  /** The resources allocated to each container, which differ from the spec during a resize. */
   readonly allocated: Map<string, ResourceRequirements>;
   readonly resize: {
     pending: ResizeRefusal | null;
@@ -113,31 +111,31 @@ export interface ResizedContainer {
   readonly resources: ResourceRequirements;
 }
 
-/** The durations a step needs, milliseconds. */
+/** The durations that `step` uses. */
 export interface LifecycleTimings {
   readonly restartBackoffMs: number;
   readonly restartBackoffMaxMs: number;
-  /** Between tries of a container whose ConfigMap or Secret is missing. */
+  /** The retry interval for a container whose ConfigMap or Secret is missing. */
   readonly configRetryMs: number;
 }
 
 export interface StepInput {
   readonly pod: Readonly<Pod>;
-  /** The API no longer has the pod (or another one by its name). */
+  /** Whether the pod was deleted from the API, or replaced by another with the same name. */
   readonly gone: boolean;
   readonly observed: ObservedPod;
   readonly probes: ProbeResults;
   readonly node: { readonly hostIP: string; readonly runtimeName: string };
   readonly timings: LifecycleTimings;
-  /** Why the node cannot give the pod the resources of its spec; asked only when they changed. */
+  /** Returns why the node cannot grant the spec's resources, or null. It is called only when they have changed. */
   readonly refuseResize: () => ResizeRefusal | null;
   /** Milliseconds since the epoch. */
   readonly now: number;
-  /** For the times of the pod's status and of its containers; absent: the clock has not stepped. */
+  /** Adjusts pod and container timestamps for clock steps. Absent if the clock has not stepped. */
   readonly rebase?: Rebase;
 }
 
-/** An action for the shell to perform. Each is idempotent, and is not requested again while it is in flight. */
+/** An action for the pod worker to perform. Each is idempotent, and is not requested again while in flight. */
 export type Effect =
   | { readonly kind: "runSandbox"; readonly attempt: number }
   | {
@@ -154,7 +152,7 @@ export type Effect =
     /** The message of the Killing event. Null means no event and no preStop hook, as after `prepareStop`. */
     readonly message: string | null;
   }
-  /** Runs the preStop hook of a container whose turn to end has not come. */
+  /** Runs the preStop hook of a sidecar that is not yet due to be stopped. */
   | {
     readonly kind: "prepareStop";
     readonly id: string;
@@ -165,16 +163,16 @@ export type Effect =
   | { readonly kind: "resize"; readonly containers: readonly ResizedContainer[] }
   | { readonly kind: "removeContainer"; readonly id: string }
   | { readonly kind: "stopSandbox"; readonly id: string }
-  /** Removes every container, sandbox and volume; afterwards, unless the API has lost it, the object itself. */
+  /** Removes the pod's containers, sandboxes and volumes, and then its API object if that still exists. */
   | { readonly kind: "finish"; readonly deleteObject: boolean }
   | { readonly kind: "event"; readonly type: "Normal" | "Warning"; readonly reason: string; readonly message: string };
 
 export interface StepResult {
-  /** The whole status the kubelet stands for; null when the pod is gone. */
+  /** The full status to report, or null if the pod is gone. */
   readonly status: PodStatus | null;
-  /** In the order in which they are to be begun. */
+  /** The effects, in the order in which to start them. */
   readonly effects: Effect[];
-  /** When to step again without being told; Infinity: never. Milliseconds since the epoch. */
+  /** When to run the next step even without an event, in milliseconds since the epoch. Infinity means never. */
   readonly wakeAtMs: number;
 }
 
@@ -205,7 +203,7 @@ export interface ResizeRefusal {
   readonly message: string;
 }
 
-/** Moves the times that the kubelet has noted along with a step of the clock. `startTimeMs` is a timestamp, and stays. */
+/** Shifts the stored deadlines after a clock step. `startTimeMs` is a reported timestamp and is left unchanged. */
 export function shiftPodMemory(memory: PodMemory, byMs: number): void {
   for (const times of [memory.kills, memory.backoffReported]) for (const [key, ms] of times) times.set(key, ms + byMs);
   for (const entry of [...memory.crashBackoff.values(), ...memory.imageBackoff.values()]) entry.lastUpdateMs += byMs;

@@ -4,7 +4,7 @@ import type { MachineUsage } from "./machine_usage.ts";
 import type { ObservedContainer } from "./types.ts";
 import type { ContainerStats, RuntimeStats, SandboxStats, UsageStats } from "./usage_types.ts";
 
-/** One look at everything on the node. */
+/** A snapshot of the host's and the containers' resource usage. */
 export interface UsageSample {
   readonly machine: MachineUsage;
   readonly runtime: RuntimeStats;
@@ -16,7 +16,7 @@ export interface UsedContainer {
   readonly stats: ContainerStats;
 }
 
-/** A pod that runs, and what it uses. */
+/** A running pod and its resource usage. */
 export interface UsedPod {
   readonly namespace: string;
   readonly name: string;
@@ -41,7 +41,7 @@ export interface PodOnNode {
   readonly containers: readonly ObservedContainer[];
 }
 
-/** Brings the runtime's numbers to the pods that they are of. */
+/** Joins the runtime's statistics with the pods that they belong to. */
 export function usedPods(pods: readonly PodOnNode[], { sandboxes, containers }: RuntimeStats): UsedPod[] {
   const ofSandbox = new Map(sandboxes.map((each) => [each.id, each]));
   const ofContainer = new Map(containers.map((each) => [each.id, each]));
@@ -58,7 +58,7 @@ export function usedPods(pods: readonly PodOnNode[], { sandboxes, containers }: 
   });
 }
 
-/** How many billionths of a CPU were used between two samples; undefined when it cannot be told. */
+/** Returns the average CPU usage between two samples in nanocores, or undefined if it is unknown. */
 export function nanoCores(now: UsageStats, before: UsageStats | undefined, passedMs: number): number | undefined {
   if (now.cpuMicros === undefined || before?.cpuMicros === undefined || passedMs <= 0) return undefined;
   const used = now.cpuMicros - before.cpuMicros;

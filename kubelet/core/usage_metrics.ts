@@ -4,7 +4,7 @@ import type { UsageStats } from "./usage_types.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Prometheus text, metric by metric, each sample with the time that it was taken. */
+/** Builds Prometheus exposition text, grouped by metric, with a timestamp on each sample. */
 export class Exposition {
   readonly #lines = new Map<string, string[]>();
   readonly #takenAtMs: number;
@@ -24,7 +24,7 @@ export class Exposition {
     this.#lines.get(name)?.push(`${name}${pairs === "" ? "" : `{${pairs}}`} ${value} ${this.#takenAtMs}`);
   }
 
-  /** Without the metrics that have no sample. */
+  /** Returns the text, omitting metrics that have no samples. */
   text(): string {
     const filled = [...this.#lines.values()].filter((lines) => lines.length > 2);
     return filled.map((lines) => `${lines.join("\n")}\n`).join("");
@@ -39,13 +39,13 @@ function seconds({ cpuMicros }: UsageStats): number | undefined {
   return cpuMicros === undefined ? undefined : cpuMicros / 1_000_000;
 }
 
-/** The body of `GET /metrics/resource`, which metrics-server reads. Names and words are upstream's, stable ones. */
+/** Returns the body of `GET /metrics/resource` for metrics-server, with upstream's stable names and help texts. */
 export function resourceMetrics(pods: readonly UsedPod[], { machine, runtime }: UsageSample): string {
   const out = new Exposition(runtime.takenAtMs);
-  for (const whose of ["container", "node", "pod"]) {
-    const cpuHelp = `[STABLE] Cumulative cpu time consumed by the ${whose} in core-seconds`;
-    out.declare(`${whose}_cpu_usage_seconds_total`, "counter", cpuHelp);
-    out.declare(`${whose}_memory_working_set_bytes`, "gauge", `[STABLE] Current working set of the ${whose} in bytes`);
+  for (const scope of ["container", "node", "pod"]) {
+    const cpuHelp = `[STABLE] Cumulative cpu time consumed by the ${scope} in core-seconds`;
+    out.declare(`${scope}_cpu_usage_seconds_total`, "counter", cpuHelp);
+    out.declare(`${scope}_memory_working_set_bytes`, "gauge", `[STABLE] Current working set of the ${scope} in bytes`);
   }
   const startHelp = "[STABLE] Start time of the container since unix epoch in seconds";
   out.declare("container_start_time_seconds", "gauge", startHelp);
@@ -67,7 +67,7 @@ export function resourceMetrics(pods: readonly UsedPod[], { machine, runtime }: 
     `# TYPE ${error} gauge\n${error} 0\n`;
 }
 
-/** The body of `GET /metrics/cadvisor`: what dashboards of containers ask for, by cAdvisor's names. */
+/** Returns the body of `GET /metrics/cadvisor`: the common container metrics, under cAdvisor's names. */
 export function cadvisorMetrics(pods: readonly UsedPod[], { machine, runtime }: UsageSample): string {
   const out = new Exposition(runtime.takenAtMs);
   out.declare("container_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed in seconds.");

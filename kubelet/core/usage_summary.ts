@@ -11,8 +11,8 @@ export interface DiskUsage {
 }
 
 /**
- * The body of `GET /stats/summary`. @see k8s.io/kubelet/pkg/apis/stats/v1alpha1
- * @param before a sample from a while ago, from which the usage of the moment follows; null: there is none yet
+ * Returns the body of `GET /stats/summary`. @see k8s.io/kubelet/pkg/apis/stats/v1alpha1
+ * @param before an earlier sample for computing CPU rates, or null if there is none yet
  */
 export function usageSummary(
   nodeName: string,
@@ -83,7 +83,7 @@ export function usageSummary(
   };
 }
 
-/** The machine in the words of what runs on it. */
+/** Converts the host's usage to the format used for containers. */
 export function machineStats(machine: MachineUsage): UsageStats {
   const { cpuMicros, totalBytes, freeBytes, availableBytes } = machine;
   const workingSetBytes = totalBytes - availableBytes;

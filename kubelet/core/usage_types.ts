@@ -1,11 +1,9 @@
-/**
- * Resource usage, as sums since the start or as current values in bytes. A field is absent if the runtime cannot tell.
- */
+/** Resource usage, as cumulative counters or current byte counts. Unavailable fields are absent. */
 export interface UsageStats {
   readonly cpuMicros?: number;
   readonly memory?: {
     readonly usageBytes: number;
-    /** Without what the kernel would give back at once. */
+    /** The usage minus the page cache that the kernel can reclaim immediately. */
     readonly workingSetBytes: number;
     readonly rssBytes: number;
     readonly pageFaults: number;

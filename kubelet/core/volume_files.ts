@@ -7,17 +7,17 @@ export interface VolumeFile {
   readonly uid?: number;
 }
 
-/** Paths below the volume, `conf.d/my.conf`, without a way out of it. */
+/** A volume's files by relative path, such as `conf.d/my.conf`. No path can escape the volume. */
 export type VolumeFiles = Map<string, VolumeFile>;
 
 /** Files have this mode unless their volume sets another. */
 export const defaultFileMode = 0o644;
 
-/** Null when the path would leave the volume, or names it. */
+/** Normalizes a path within a volume. Returns null if it escapes the volume or refers to its root. */
 export function pathInVolume(path: string): string | null {
   const parts = path.split("/").filter((part) => part !== "" && part !== ".");
   if (parts.length === 0 || path.startsWith("/") || path.includes("\0")) return null;
-  // Names that begin so are the volume's own: `..data`.
+  // Names that start with `..` are reserved for the volume's own entries, such as `..data`.
   return parts.some((part) => part === ".." || part.startsWith("..")) ? null : parts.join("/");
 }
 
@@ -30,7 +30,7 @@ export type Selected =
   | { readonly ok: true; readonly files: readonly (readonly [path: string, file: VolumeFile])[] }
   | { readonly ok: false; readonly missingKey: string };
 
-/** The keys of a ConfigMap or Secret that become files: all, or those that `items` names. */
+/** Selects the keys of a ConfigMap or Secret that become files: those in `items`, or else all. */
 export function selectKeys(data: ReadonlyMap<string, Uint8Array>, selection: KeySelection, mode: number): Selected {
   const { items = [], optional } = selection;
   if (items.length === 0) return { ok: true, files: [...data].map(([key, bytes]) => [key, { bytes, mode }]) };
@@ -43,7 +43,7 @@ export function selectKeys(data: ReadonlyMap<string, Uint8Array>, selection: Key
   return { ok: true, files };
 }
 
-/** The one user that all containers run as, who may own what is secret; undefined: there is no such one. */
+/** Returns the UID that all containers run as, which may own secret files, or undefined if they differ. */
 export function soleUser(pod: Readonly<Pod>): number | undefined {
   const shared = pod.spec?.securityContext?.runAsUser;
   const users = new Set(

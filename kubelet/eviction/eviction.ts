@@ -22,7 +22,7 @@ export function podMeters(meters: PodMeters): Pick<EvictionDeps, "storageOf" | "
   };
 }
 
-/** Null where containers are plain processes: they can leave the group that is counted, so none is evicted by it. */
+/** Returns a lookup of memory and PID usage, or null for plain processes, which can escape the accounting. */
 async function countedUsage({ runtime, pods }: PodMeters): Promise<((pod: Readonly<Pod>) => PodUsage | null) | null> {
   const stats = runtime.name === "process" ? undefined : await runtime.stats?.();
   if (stats === undefined) return null;

@@ -22,45 +22,48 @@ export interface EvictionConfig {
   readonly thresholds: readonly Threshold[];
   /** How long a condition stays after it was last observed. */
   readonly transitionMs: number;
-  /** A file that all kubelets of one machine lock in turn, so that one pod goes where one is enough; null: it is alone. */
+  /**
+   * A lock file that serializes evictions among the kubelets of one host, so they do not over-evict. Null if this is
+   * the only kubelet.
+   */
   readonly turnFile: string | null;
 }
 
-/** A pod that holds something of the node. */
+/** A pod that holds node resources. */
 export interface EvictablePod {
   readonly pod: Readonly<Pod>;
-  /** @return false: it ends already */
+  /** Starts the eviction. @return false if the pod is already terminating */
   evict(failure: PodFailure): boolean;
-  /** Whether nothing of it is left. */
+  /** Returns whether all of the pod's resources have been released. */
   isGone(): boolean;
 }
 
 export interface EvictionDeps extends Pick<Platform, "clock" | "timers" | "disk" | "log"> {
   readonly observe: () => Promise<Observations>;
   readonly pods: () => readonly EvictablePod[];
-  /** Measures a pod's storage against its own limits, and returns null if it has none. */
+  /** Measures a pod's storage usage. Returns null if the pod has no storage limits. */
   readonly storageOf: (pod: Readonly<Pod>) => Promise<Parameters<typeof storageExcess>[1] | null>;
-  /** Null: nobody counts what pods use of this, so nobody can say who should go. */
+  /** Returns a lookup of per-pod usage, or null if the resource is not tracked and pods cannot be ranked. */
   readonly usageOf: (resource: Starved) => Promise<((pod: Readonly<Pod>) => PodUsage | null) | null>;
-  /** Frees disk space without evicting a pod, until `isEnough`. */
+  /** Frees disk space without evicting pods, stopping once `isEnough` returns true. */
   readonly reclaimDisk: (isEnough: () => Promise<boolean>) => Promise<void>;
   readonly onPressures: (pressures: readonly Pressure[], before: readonly Pressure[]) => void;
-  /** An event of the node. */
+  /** Emits a Warning event on the node. */
   readonly warn: (reason: string, message: string) => void;
 }
 
 const reason = "Evicted";
-/** Upstream's, for a node that has no time to lose. */
+/** The grace period of a hard eviction, as upstream. */
 const graceSeconds = 1;
 
-/** Watches what the node has left, says so in its conditions, and ends one pod after the other until there is enough. */
+/** Monitors the node's free resources, sets its pressure conditions, and evicts pods one at a time as needed. */
 export class EvictionManager {
   readonly #config: EvictionConfig;
   readonly #deps: EvictionDeps;
   readonly #seenAtMs = new Map<Pressure, number>();
   #pressures: readonly Pressure[] = [];
   #timer: Timer | null = null;
-  #diskLastsMs = Infinity;
+  #diskCheckIntervalMs = Infinity;
   #isDiskShort = false;
   #stopped = false;
 
@@ -84,33 +87,36 @@ export class EvictionManager {
     return this.#pressures;
   }
 
-  /** @param dueAtMs of the next full look; monotonic */
+  /** Schedules the next check. @param dueAtMs the monotonic time of the next full eviction pass */
   #schedule(dueAtMs = this.#deps.clock.monotonic() + limits.evictionPeriodMs): void {
     if (this.#stopped) return;
     const { clock, timers } = this.#deps;
-    const delayMs = Math.min(this.#diskLastsMs, dueAtMs - clock.monotonic());
+    const delayMs = Math.min(this.#diskCheckIntervalMs, dueAtMs - clock.monotonic());
     this.#timer = timers.schedule(Math.max(0, delayMs), () => {
       const wasShort = this.#isDiskShort;
-      const look = async () => {
+      const check = async () => {
         if (clock.monotonic() < dueAtMs) {
           await this.#observe();
           if (wasShort || !this.#isDiskShort) return dueAtMs;
         }
-        await this.#look();
+        await this.#runEvictionPass();
         return undefined;
       };
-      void look().catch((error) => this.#warn(error)).then((next) => this.#schedule(next ?? undefined));
+      void check().catch((error) => this.#warn(error)).then((next) => this.#schedule(next ?? undefined));
     });
   }
 
-  /** A fast writer could fill the disk, which the store's log shares, between two looks: a fuller disk is checked sooner. */
-  #noteDisk(observations: Observations): void {
+  /**
+   * Shortens the check interval as the disk fills. Otherwise a fast writer could fill it between two passes, and the
+   * store's WAL shares that disk.
+   */
+  #updateDiskCheckInterval(observations: Observations): void {
     const threshold = this.#config.thresholds.find(({ signal }) => signal === "nodefs.available");
     const disk = observations.get("nodefs.available");
     if (threshold === undefined || disk === undefined) return;
     const spareBytes = disk.available - thresholdAmount(threshold, disk);
     this.#isDiskShort = spareBytes < 0;
-    this.#diskLastsMs = Math.max(limits.minDiskCheckMs, spareBytes / limits.fastestWriteBytesPerMs);
+    this.#diskCheckIntervalMs = Math.max(limits.minDiskCheckMs, spareBytes / limits.fastestWriteBytesPerMs);
   }
 
   #warn(error: unknown): void {
@@ -121,7 +127,7 @@ export class EvictionManager {
     const { observe, clock, onPressures } = this.#deps;
     const { thresholds, transitionMs } = this.#config;
     const observations = await observe();
-    this.#noteDisk(observations);
+    this.#updateDiskCheckInterval(observations);
     const met = crossed(thresholds, observations);
     const pressures = pressuresOf(met, this.#seenAtMs, clock.monotonic(), transitionMs);
     if (pressures.join() !== this.#pressures.join()) {
@@ -132,7 +138,7 @@ export class EvictionManager {
     return { met, observations };
   }
 
-  async #look(): Promise<void> {
+  async #runEvictionPass(): Promise<void> {
     const { warn, reclaimDisk } = this.#deps;
     const { met } = await this.#observe();
     if (await this.#enforceLimits() || met[0] === undefined || this.#stopped) return;
@@ -146,7 +152,7 @@ export class EvictionManager {
     await this.#withHostLock(() => this.#evictOne());
   }
 
-  /** Ends pods that keep more on the disk than they may. @return whether there was one */
+  /** Evicts pods that exceed their storage limits. @return whether any pod was evicted */
   async #enforceLimits(): Promise<boolean> {
     let any = false;
     for (const { pod, evict } of this.#candidates()) {
@@ -157,12 +163,12 @@ export class EvictionManager {
     return any;
   }
 
-  /** Critical pods stay whatever happens. */
+  /** Returns the pods that may be evicted, which excludes critical pods. */
   #candidates(): EvictablePod[] {
     return this.#deps.pods().filter(({ pod }) => !isCriticalPod(pod));
   }
 
-  /** Somebody else's turn on this machine may be all that it takes: then the next look finds enough. */
+  /** Runs `work` unless another kubelet on this host is evicting, since its eviction may free enough. */
   async #withHostLock(work: () => Promise<void>): Promise<void> {
     const { turnFile } = this.#config;
     if (turnFile === null) return await work();
@@ -175,7 +181,7 @@ export class EvictionManager {
     }
   }
 
-  /** Looked at again: another kubelet's turn may have just ended. */
+  /** Evicts one pod. The signals are read again, because another kubelet may have just freed resources. */
   async #evictOne(): Promise<void> {
     const { met, observations } = await this.#observe();
     if (met[0] === undefined) return;

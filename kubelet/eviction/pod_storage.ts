@@ -13,7 +13,7 @@ interface MeasuredContainer extends ContainerStorage {
   readonly bytes: number;
 }
 
-/** Goes through what a pod has written. */
+/** Measures the disk usage of a pod's emptyDir volumes, writable layers and logs. */
 export async function measureStorage(
   pod: Readonly<Pod>,
   { runtime, volumes }: { readonly runtime: Pick<ContainerRuntime, "containerStorage">; readonly volumes: Volumes },

@@ -4,9 +4,9 @@ import { readMachineUsage } from "../core/machine_usage.ts";
 import { readTextOrEmpty } from "../files.ts";
 
 /**
- * Reads the machine's free resources. Images and pods share a disk, so both get the same figures. A signal that the
- * machine does not report is left out, and causes no eviction.
- * @param storage on the disk that pods use
+ * Reads the host's eviction signals. Images and pods share a disk, so nodefs and imagefs are equal. A signal that is
+ * unavailable is omitted, and causes no eviction.
+ * @param storage a path on the disk that pods use
  */
 export async function readSignals(disk: Disk, storage: string): Promise<Observations> {
   const [memory, load, pidMax, threadsMax, space] = await Promise.all([
@@ -41,7 +41,7 @@ function ofDisk({ totalBytes, freeBytes, totalFiles, freeFiles }: DiskSpace): [S
   ];
 }
 
-/** A fork bomb must leave process ids for the cluster and the host's other programs. */
+/** Returns a quarter of the host's PIDs, so that a fork bomb cannot starve the cluster or other programs. */
 export async function defaultPidsLimit(disk: Disk, storage: string): Promise<number | undefined> {
   const capacity = (await readSignals(disk, storage)).get("pid.available")?.capacity;
   return capacity === undefined ? undefined : Math.floor(capacity / 4);

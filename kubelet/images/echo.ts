@@ -1,16 +1,16 @@
 /**
- * `sauropod.dev/echo`: an HTTP server on $POD_IP:$PORT (default 8080) that says which pod answered, and what was asked.
- * `/healthz` answers ok; `Accept: application/json` gets JSON. It imports nothing, so that it starts at once.
+ * `sauropod.dev/echo`: an HTTP server on $POD_IP:$PORT (default 8080) that responds with the pod's identity and the
+ * request. `/healthz` returns ok, and `Accept: application/json` selects JSON. It has no imports, to start fast.
  */
 const hostname = Deno.env.get("POD_IP") ?? "127.0.0.1";
 const port = Number(Deno.env.get("PORT") ?? "8080");
 const pod = Deno.env.get("POD_NAME") ?? Deno.env.get("HOSTNAME") ?? "";
 const greeting = Deno.env.get("GREETING");
-/** After SIGTERM new connections are still served this long: the proxies need a moment to learn that we end. */
+/** How long new connections are still accepted after SIGTERM, while the proxies learn of the termination. */
 const propagationMs = 1000;
-/** How long requests under way may then take. */
+/** How long in-flight requests may take after that. */
 const drainMs = 2000;
-/** A larger body is not echoed whole. */
+/** Larger request bodies are truncated in the echo. */
 const maxBodyBytes = 64 * 1024;
 let ending = false;
 
@@ -61,7 +61,7 @@ const server = Deno.serve({
   onListen: () => console.log(`${pod} listens on ${hostname}:${port}`),
 }, async (request, info) => {
   const response = await answer(request, info.remoteAddr.hostname);
-  // A client that keeps connections alive then opens another, which leads to another pod.
+  // Make keep-alive clients reconnect, so that they reach another pod.
   if (ending) response.headers.set("connection", "close");
   return response;
 });
@@ -71,7 +71,7 @@ function end(): void {
   ending = true;
   console.log("SIGTERM: ending");
   setTimeout(() => {
-    // Requests under way are answered; connections that only idle must not hold the pod up.
+    // Finish in-flight requests, but do not let idle connections delay the exit.
     setTimeout(() => Deno.exit(0), drainMs);
     void server.shutdown().then(() => Deno.exit(0));
   }, propagationMs);

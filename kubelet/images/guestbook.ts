@@ -1,31 +1,31 @@
 /**
- * `sauropod.dev/guestbook`: three roles of one program, chosen by the first argument or $ROLE.
+ * `sauropod.dev/guestbook`: one program with three roles, selected by the first argument or $ROLE.
  *
- * - `leader` keeps the entries, in memory: GET /entries?after=N&epoch=E&waitMs=T answers when there is something newer
- *   than N (or after T), POST /entries {key, text} adds one; a key that is known adds nothing.
- * - `follower` copies them from the Service guestbook-leader and answers GET /entries.
- * - `frontend` serves a page at / and its API at /api/entries: it writes to guestbook-leader and reads from
- *   guestbook-follower. It finds both by the variables that Kubernetes sets for Services.
+ * - `leader` stores the entries in memory. GET /entries?after=N&epoch=E&waitMs=T long-polls up to T for entries after
+ *   N. POST /entries {key, text} adds one, unless the key already exists.
+ * - `follower` replicates them from the Service guestbook-leader and serves GET /entries.
+ * - `frontend` serves a page at / and an API at /api/entries. It writes to guestbook-leader and reads from
+ *   guestbook-follower, both found through the Service environment variables.
  *
- * All serve /healthz and /readyz on $POD_IP:$PORT (default 8080). It imports nothing, so that it starts at once.
+ * All serve /healthz and /readyz on $POD_IP:$PORT (default 8080). It has no imports, to start fast.
  */
 const role = Deno.args[0] ?? Deno.env.get("ROLE") ?? "";
 const hostname = Deno.env.get("POD_IP") ?? "127.0.0.1";
 const port = Number(Deno.env.get("PORT") ?? "8080");
 const pod = Deno.env.get("POD_NAME") ?? Deno.env.get("HOSTNAME") ?? role;
 
-/** After SIGTERM new connections are still served this long: the proxies need a moment to learn that we end. */
+/** How long new connections are still accepted after SIGTERM, while the proxies learn of the termination. */
 const propagationMs = 1000;
-/** How long requests under way may then take. */
+/** How long in-flight requests may take after that. */
 const drainMs = 2000;
 /** Older entries are dropped. */
 const maxEntries = 1000;
 const maxTextLength = 500;
 const maxBodyBytes = 8 * 1024;
-/** A leader answers a follower that has everything after this long at the latest. */
+/** The timeout of a follower's long poll. */
 const longPollMs = 10_000;
 const requestTimeoutMs = 3000;
-/** Tries of one request to a Service: each opens a connection, which may lead to another pod. */
+/** The attempts per request to a Service. Each opens a new connection, which may reach another pod. */
 const maxTries = 3;
 const retryMs = 200;
 
@@ -33,12 +33,12 @@ interface Entry {
   readonly id: number;
   readonly key: string;
   readonly text: string;
-  /** RFC 3339. */
+  /** The creation time in RFC 3339 format. */
   readonly time: string;
 }
 
 interface Page {
-  /** Another one: the leader has begun anew, and so have the ids. */
+  /** Changes when the leader restarts, which also resets the entry IDs. */
   readonly epoch: string;
   readonly entries: readonly Entry[];
 }
@@ -46,12 +46,12 @@ interface Page {
 interface Role {
   ready(): boolean;
   handle(request: Request, url: URL): Promise<Response>;
-  /** Answers whoever waits, and waits for nobody. */
+  /** Called at shutdown to complete any pending long polls. */
   end(): void;
 }
 
-/** A pod to end soon asks its clients to come back by another connection, which leads to another pod. */
-let ending = false;
+/** Set after SIGTERM. Responses then close their connection, so that clients reconnect to another pod. */
+let isShuttingDown = false;
 
 class RequestError extends Error {
   readonly status: number;
@@ -61,7 +61,7 @@ class RequestError extends Error {
   }
 }
 
-/** The address of a Service, from the variables `NAME_SERVICE_HOST` and `NAME_SERVICE_PORT`. */
+/** Returns a Service's URL from the variables `NAME_SERVICE_HOST` and `NAME_SERVICE_PORT`. */
 function serviceUrl(name: string): string {
   const prefix = `${name.toUpperCase().replaceAll("-", "_")}_SERVICE`;
   const [host, servicePort] = [Deno.env.get(`${prefix}_HOST`), Deno.env.get(`${prefix}_PORT`)];
@@ -70,11 +70,11 @@ function serviceUrl(name: string): string {
   Deno.exit(1);
 }
 
-/** A connection for each request, so that the proxy chooses an endpoint for each. */
+/** Connection pooling is disabled, so that the proxy picks an endpoint for each request. */
 const http = Deno.createHttpClient({ poolMaxIdlePerHost: 0 });
 
-/** Asks a Service; what did not work is tried again, so `init` must be safe to repeat. */
-async function ask(url: string, init: RequestInit = {}, timeoutMs = requestTimeoutMs): Promise<Response> {
+/** Sends a request to a Service with retries, so the request must be idempotent. */
+async function fetchWithRetries(url: string, init: RequestInit = {}, timeoutMs = requestTimeoutMs): Promise<Response> {
   for (let tries = 1;; tries++) {
     try {
       const signal = AbortSignal.timeout(timeoutMs);
@@ -101,7 +101,7 @@ async function textOf(request: Request): Promise<string> {
   return text;
 }
 
-/** The entry that a JSON body asks for. */
+/** Parses and validates the entry in a request's JSON body. */
 async function entryOf(request: Request): Promise<{ key: string; text: string }> {
   let body: unknown;
   try {
@@ -110,7 +110,7 @@ async function entryOf(request: Request): Promise<{ key: string; text: string }>
     if (error instanceof RequestError) throw error;
     throw new RequestError(400, "the body is not JSON");
   }
-  const { text, key } = (body ?? {}) as { text?: unknown; key?: unknown }; // looked at in the next lines
+  const { text, key } = (body ?? {}) as { text?: unknown; key?: unknown }; // Validated below.
   if (typeof text !== "string" || text.trim() === "" || text.length > maxTextLength) {
     throw new RequestError(400, `"text" must be a string of 1 to ${maxTextLength} characters`);
   }
@@ -137,7 +137,7 @@ function createLeader(): Role {
     const same = url.searchParams.get("epoch") === epoch;
     const after = same ? Number(url.searchParams.get("after") ?? "0") : 0;
     const waitMs = Math.min(longPollMs, Number(url.searchParams.get("waitMs") ?? "0"));
-    if (same && after >= lastId && waitMs > 0 && !ending) {
+    if (same && after >= lastId && waitMs > 0 && !isShuttingDown) {
       await new Promise<void>((resolve) => {
         const timer = setTimeout(done, waitMs);
         function done(): void {
@@ -172,15 +172,15 @@ function createFollower(): Role {
       query.set("epoch", copy.epoch);
       query.set("after", String(copy.entries.at(-1)?.id ?? 0));
     }
-    const response = await ask(`${leader}/entries?${query}`, {}, longPollMs + requestTimeoutMs);
+    const response = await fetchWithRetries(`${leader}/entries?${query}`, {}, longPollMs + requestTimeoutMs);
     if (!response.ok) throw new Error(`${leader}: ${response.status} ${await response.text()}`);
-    const { epoch, entries } = await response.json() as Page; // our own leader's
+    const { epoch, entries } = await response.json() as Page; // The leader is trusted.
     if (copy?.epoch !== epoch) console.log(`copied ${entries.length} entries of ${leader}, epoch ${epoch}`);
     const before = copy?.epoch === epoch ? copy.entries : [];
     copy = { epoch, entries: [...before, ...entries].slice(-maxEntries) };
   }
   async function follow(): Promise<void> {
-    while (!ending) {
+    while (!isShuttingDown) {
       try {
         await replicate();
       } catch (error) {
@@ -191,7 +191,7 @@ function createFollower(): Role {
   }
   void follow();
   return {
-    // Old entries are better than none: once it has copied, it stays ready while the leader is away.
+    // After the first sync it stays ready even if the leader is down, because stale entries are better than none.
     ready: () => copy !== null,
     end() {},
     async handle(request, url) {
@@ -212,7 +212,7 @@ function createFrontend(): Role {
     return new Response(body, { status: response.status, headers });
   }
   return {
-    // Not that of its backends: without them every frontend would go, and with them the page that says why.
+    // Readiness ignores the backends, so that the page can still report their outage.
     ready: () => true,
     end() {},
     async handle(request, url) {
@@ -222,11 +222,11 @@ function createFrontend(): Role {
         return new Response(page, { headers });
       }
       if (url.pathname !== "/api/entries") throw new RequestError(404, "not found");
-      if (request.method === "GET") return await passOn(await ask(`${follower}/entries`));
+      if (request.method === "GET") return await passOn(await fetchWithRetries(`${follower}/entries`));
       if (request.method !== "POST") throw new RequestError(405, "GET or POST");
-      // With its key the entry may be sent twice and is still added once.
+      // The key makes the POST idempotent, so it is safe to retry.
       const body = JSON.stringify(await entryOf(request));
-      return await passOn(await ask(`${leader}/entries`, { method: "POST", body }));
+      return await passOn(await fetchWithRetries(`${leader}/entries`, { method: "POST", body }));
     },
   };
 }
@@ -318,13 +318,13 @@ const server = Deno.serve({
 }, async (request) => {
   const response = await answer(request);
   response.headers.set("x-pod", pod);
-  if (ending) response.headers.set("connection", "close");
+  if (isShuttingDown) response.headers.set("connection", "close");
   return response;
 });
 
 function end(): void {
-  if (ending) return;
-  ending = true;
+  if (isShuttingDown) return;
+  isShuttingDown = true;
   console.log("SIGTERM: ending");
   self.end();
   setTimeout(() => {

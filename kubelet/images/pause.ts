@@ -1,4 +1,4 @@
-/** `sauropod.dev/pause`: does nothing until it is told to end. */
+/** `sauropod.dev/pause`: sleeps until it receives SIGTERM or SIGINT. */
 function end(): void {
   Deno.exit(0);
 }

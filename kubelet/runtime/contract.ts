@@ -4,10 +4,10 @@ import { until } from "../../platform/deno/test_wait.ts";
 import { parseLogLine } from "../core/cri_log.ts";
 import { type ContainerConfig, type ContainerRuntime, RuntimeError, type SandboxConfig } from "./types.ts";
 
-/** A runtime as the contract suite needs it. `make` gives a fresh one each time, over the same data when asked. */
+/** A runtime fixture for the contract test suite. Each test gets a new one. */
 export interface RuntimeUnderTest {
   readonly runtime: ContainerRuntime;
-  /** A command that prints a line once it handles SIGTERM, and then runs until it gets that. */
+  /** A command that installs a SIGTERM handler, prints a line, and runs until it receives SIGTERM. */
   readonly longCommand: readonly string[];
   readonly image: string;
   cleanUp(): Promise<void>;
@@ -47,7 +47,7 @@ async function untilPrinted(runtime: ContainerRuntime, id: string): Promise<void
   }, { description: "the container has printed a line" });
 }
 
-/** The promises every runtime keeps. */
+/** Registers the contract tests that every runtime must pass. */
 export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTest>): void {
   function contract(promise: string, body: (under: RuntimeUnderTest) => Promise<void>): void {
     Deno.test(`${name} runtime: ${promise}`, async () => {

@@ -12,10 +12,10 @@ import type { BuiltInImage } from "../process/images.ts";
 import type { Sandbox } from "../types.ts";
 
 export interface BuiltInConfig {
-  /** Absolute, its own. */
+  /** An absolute directory for the prepared files. */
   readonly directory: string;
   readonly denoPath: string;
-  /** The variables by which `deno bundle` finds its cache: HOME and DENO_DIR. */
+  /** The variables that locate the cache of `deno bundle`: HOME and DENO_DIR. */
   readonly denoEnv: Readonly<Record<string, string>>;
 }
 
@@ -39,23 +39,23 @@ const etcFiles = {
 /** Before version 2.34, glibc loads these when a name is resolved. */
 const resolverLibraries = ["libnss_files.so.2", "libnss_dns.so.2", "libresolv.so.2"];
 
-/** Entrypoint and environment with the paths that a container sees. */
+/** Returns an image's entrypoint and environment, with paths rewritten for use inside a container. */
 export function inContainer(image: BuiltInImage): Pick<BuiltInImage, "entrypoint" | "env"> {
   if (image.entrypoint.length === 0) return image;
   return {
     entrypoint: [denoInContainer, ...image.entrypoint.slice(1, -1), mainInContainer],
-    // Deno runs without a cache where it cannot create one: nothing is shared, and nothing is written to the root.
+    // An uncreatable DENO_DIR disables Deno's cache, so nothing is shared or written to the rootfs.
     env: { ...image.env, DENO_DIR: "/proc/no-cache" },
   };
 }
 
-/** The built-in images learn from these where they may listen and who they are, in every runtime. */
+/** Returns the variables that give built-in images their address and identity, in every runtime. */
 export function podEnvironment({ ip, name, namespace }: Sandbox, node: string): Record<string, string> {
-  // SAUROPOD_ROOT is where the process runtime has the container's files: here they are where they should be.
+  // SAUROPOD_ROOT is the prefix of a container's files under the process runtime. Real containers need none.
   return { POD_IP: ip, POD_NAME: name, POD_NAMESPACE: namespace, NODE_NAME: node, SAUROPOD_ROOT: "/" };
 }
 
-/** Prepares each image once in a kubelet's life, when its first container starts. */
+/** Prepares each built-in image once per kubelet process, when its first container starts. */
 export class BuiltInRoots {
   readonly #config: BuiltInConfig;
   readonly #deps: BuiltInDeps;
@@ -88,7 +88,7 @@ export class BuiltInRoots {
     return prepared;
   }
 
-  /** Writes the skeleton. @return the shared libraries, and the loader's index of them */
+  /** Creates the rootfs skeleton. @return the mounts of Deno's shared libraries and ld.so.cache */
   async #prepareDeno(): Promise<MountSpec[]> {
     const { disk } = this.#deps;
     const root = `${this.#config.directory}/root`;
@@ -99,7 +99,7 @@ export class BuiltInRoots {
         await replaceFile(disk, `${root}/etc/${name}`, utf8(text), 0o644);
       }
     }
-    // As ldd does. A static Deno lists nothing.
+    // List the shared libraries as ldd does. A statically linked Deno has none.
     const { stdout } = await this.#runDeno(["--version"], { LD_TRACE_LOADED_OBJECTS: "1" }, "/");
     const linked = [...stdout.matchAll(/\s(\/.*) \(0x[0-9a-f]+\)$/gm)].map(([, path = ""]) => path);
     const libc = linked.find((path) => path.endsWith("/libc.so.6"));
@@ -111,7 +111,7 @@ export class BuiltInRoots {
     return mounts;
   }
 
-  /** Running containers keep the file that they have mounted when it is replaced. */
+  /** Installs an image's program and returns its mounts. Running containers keep the old file when it is replaced. */
   async #prepareProgram(module: string, { sources = [], bundle }: BuiltInImage): Promise<MountSpec[]> {
     const { disk, log } = this.#deps;
     const name = module.slice(module.lastIndexOf("/") + 1);
@@ -124,7 +124,7 @@ export class BuiltInRoots {
     };
     const importOf = (path: string) => utf8(`import ${JSON.stringify(`file://${encodeURI(path)}`)};\n`);
     if (sources.length === 0) {
-      // It imports nothing: a copy will do, which any user may read.
+      // The module has no imports, so a world-readable copy is enough.
       await replaceFile(disk, `${directory}/${name}`, await disk.readFile(module), 0o644);
       return await install(importOf(`${home}/${name}`), readOnlyMount(`${directory}/${name}`, `${home}/${name}`, true));
     }

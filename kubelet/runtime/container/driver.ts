@@ -57,20 +57,20 @@ export interface ContainerRuntimeConfig extends LocalRuntimeConfig {
   /** The names of the cluster and the node, under which the cgroups are created. */
   readonly cluster: string;
   readonly node: string;
-  /** Marks every process that is nobody's child, so that a sweep finds all of a cluster's. */
+  /** A marker in the environment of detached processes, by which cleanup finds all of a cluster's. */
   readonly owner: string;
   /** Further environment variables of those processes. */
   readonly marks?: Readonly<Record<string, string>>;
   /** Absolute path of the Deno executable that runs the built-in images. */
   readonly denoPath: string;
-  /** The variables by which Deno finds its cache when it bundles a built-in image. */
+  /** The variables that locate Deno's cache when it bundles a built-in image. */
   readonly denoEnv?: Readonly<Record<string, string>>;
   readonly processor: "x86_64" | "aarch64";
-  /** Images that are part of the program, beside those that every kubelet has. */
+  /** Additional built-in images, beyond the standard ones. */
   readonly programs?: readonly Program[];
-  /** Absent: the machine's. */
+  /** The available user IDs. The default is all of the host's. */
   readonly ids?: IdRange;
-  /** Present: hostNetwork pods get a network namespace of the node's own, and these ports of its address stay the host's. */
+  /** If set, hostNetwork pods share a per-node network namespace, and these node ports stay on the host. */
   readonly servedPorts?: readonly PortRange[] | undefined;
 }
 
@@ -83,13 +83,13 @@ export interface ContainerRuntimeDeps
   readonly network: PodNetwork;
 }
 
-/** Containers of OCI images, isolated by the kernel, with nothing installed. */
+/** Creates the built-in runtime, which runs OCI images in kernel-isolated containers without external tools. */
 export function createContainerRuntime(config: ContainerRuntimeConfig, deps: ContainerRuntimeDeps): LocalRuntime {
   return new LocalRuntime(config, new ContainerDriver(config, deps), deps);
 }
 
-/** A program that its container's image or spec does not ask to end otherwise hears this. */
-const usualStopSignal = "SIGTERM";
+/** The stop signal when neither the image nor the spec sets one. */
+const defaultStopSignal = "SIGTERM";
 const killedCode = 137;
 
 class ContainerDriver implements Driver {
@@ -163,14 +163,14 @@ class ContainerDriver implements Driver {
         sysctls: isolation?.sysctls ?? {},
         network: config.hostNetwork ? [] : network.callsFor(sandbox.ip),
         users,
-        // A cgroup that others lie in holds no process itself, and this one only sleeps.
+        // The sandbox process joins no cgroup: the pod's cannot hold processes directly, and this one only sleeps.
         cgroups: [],
         marks: this.#marks(sandbox.id),
       });
     try {
       const { pid } = await run().catch(async (error) => {
         if (!(error instanceof LaunchError && error.code === "EEXIST")) throw error;
-        // The address had an interface: of a pod whose kubelet died half-way, or that the kernel is still taking apart.
+        // A stale veth has this address, left by a crashed kubelet or still being deleted by the kernel.
         await network.release(sandbox.ip);
         return await run();
       });
@@ -247,7 +247,7 @@ class ContainerDriver implements Driver {
         directory,
         root,
         readOnlyRoot: isolation?.readOnlyRoot ?? false,
-        // As with containerd, which makes each VOLUME of the image a mount of its own.
+        // The image's VOLUME paths stay writable, as in containerd, which mounts each separately.
         writable: image.config.volumes.filter((path) => !config.mounts.some((each) => each.containerPath === path)),
         mounts: [
           ...mounts,
@@ -296,7 +296,7 @@ class ContainerDriver implements Driver {
     return `${directory}/upper`;
   }
 
-  /** The kubelet has it mounted there. */
+  /** Returns the host path that is mounted at the container's termination message path. */
   terminationFile({ config }: ContainerInstance): string | null {
     return config.mounts.find((each) => each.containerPath === config.terminationMessagePath)?.hostPath ?? null;
   }
@@ -342,7 +342,7 @@ class ContainerDriver implements Driver {
     return { ...this.#config.marks, SAUROPOD_CONTAINER_OF: this.#config.owner, SAUROPOD_SANDBOX_ID: sandboxId };
   }
 
-  /** @param ended null: an earlier kubelet started it */
+  /** Creates the handle of a running container. @param ended null if an earlier kubelet started it */
   #handle(
     instance: ContainerInstance,
     process: ContainerProcess,
@@ -353,7 +353,7 @@ class ContainerDriver implements Driver {
     const { disk, launcher } = this.#deps;
     const hasOneUser = this.#config.ids === "one" && program.spec.uid === 0;
     const first = process.first ?? process.pid;
-    /** The shim is there for as long as the number of the first process is the container's. */
+    /** Checking the shim guards against PID reuse: the init process's PID is valid while its shim is alive. */
     async function send(signal: string): Promise<void> {
       if (await isAlive(disk, process)) await launcher.signal([first], signal);
     }
@@ -364,14 +364,14 @@ class ContainerDriver implements Driver {
         if (signal === "SIGKILL") await send(signal);
         else await launcher.signal(await group.pids(), signal);
       },
-      askToEnd: () => send(program.stopSignal ?? usualStopSignal),
+      askToEnd: () => send(program.stopSignal ?? defaultStopSignal),
       exec: (options) => this.#exec(instance, first, group, program.spec, options),
       attachStdin: () => launcher.attachStdin(instance.directory),
       resizeTerminal: ({ height, width }) => launcher.resizeTerminal(first, height, width),
       async end(): Promise<ContainerEnd | null> {
         const { exitCode } = await launcher.state(instance.directory);
         if (exitCode === null) return null;
-        // A program that only lost a child to it goes on, and ends as it likes.
+        // Report OOMKilled only if the main process was killed. It may survive the OOM kill of a child.
         const isOutOfMemory = exitCode === killedCode && await group.oomKills() > 0;
         if (isOutOfMemory) return { exitCode, reason: "OOMKilled" };
         const cause = hasOneUser && exitCode !== 0
@@ -383,7 +383,7 @@ class ContainerDriver implements Driver {
       updateResources: (resources) => group.update(resources),
       stats: async () => {
         const counted = usageOf(await group.stats());
-        // An ordinary user has cgroups only where the machine hands some over.
+        // Rootless, cgroup counters exist only for delegated controllers, so fall back to per-process usage.
         const isComplete = counted.cpuMicros !== undefined && counted.memory !== undefined;
         return isComplete ? counted : { ...await this.#usage.of([process.first ?? process.pid]), ...counted };
       },
@@ -431,15 +431,15 @@ function argumentsOf({ id, podUid, namespace, name }: Sandbox): Record<string, s
   };
 }
 
-/** `pods/UID` of `pods/UID/containers/NAME/ATTEMPT`. */
+/** Returns `pods/UID` for the container directory `pods/UID/containers/NAME/ATTEMPT`. */
 function podDirectoryOf({ directory }: ContainerInstance): string {
   return directory.split("/").slice(0, -3).join("/");
 }
 
-/** Containers run as any user. */
+/** The files must be world-readable, because containers can run as any user. */
 const readable = 0o644;
 
-/** /etc/hostname and /etc/resolv.conf of the pod's containers. */
+/** Writes the /etc/hostname and /etc/resolv.conf that the pod's containers share. */
 async function writeNames(disk: Disk, directory: string, { hostname, isolation }: SandboxConfig): Promise<void> {
   await replaceFile(disk, `${directory}/hostname`, utf8(`${hostname}\n`), readable);
   if (isolation === undefined) return;

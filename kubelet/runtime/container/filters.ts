@@ -2,13 +2,13 @@ import { seccompFilter, type SeccompSetting } from "../../../containers/mod.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import * as limits from "../../limits.ts";
 
-/** @throws {SeccompError} */
+/** Returns the compiled seccomp filter for a container. @throws {SeccompError} */
 export type FilterFinder = (
   setting: SeccompSetting,
   capabilities: readonly string[],
 ) => Promise<Uint8Array | null>;
 
-/** Most containers run under the same filter, which is compiled once. A profile's file may change: it is read each time. */
+/** Creates a cache of compiled seccomp filters. Localhost profiles are not cached, because their files may change. */
 export function createFilterFinder(disk: Disk, processor: "x86_64" | "aarch64"): FilterFinder {
   const known = new Map<string, Uint8Array | null>();
   return async (setting, capabilities) => {

@@ -6,18 +6,18 @@ import { RuntimeError } from "../types.ts";
 import type { Found } from "./images.ts";
 
 /**
- * The user IDs that containers can have: all of the machine's; in a rootless cluster 65,537 if the user has a
- * subordinate range; or else the user's own alone.
+ * The user IDs available to containers: all of the host's (`machine`), 65,537 in a rootless cluster with subordinate
+ * IDs (`range`), or only the user's own (`one`).
  */
 export type IdRange = "machine" | "range" | "one";
 
-/** As many as an image may name. */
+/** The number of IDs that a pod needs, which covers all IDs that an image may use. */
 const idsOfPod = 65_536;
 
 /**
- * For a pod with `hostUsers: false`. Of the machine's ids it gets some that no other pod of the cluster has, told apart by the
- * last half of its address. A range has no more than those of one pod: there its root has rights over the pod alone, and
- * its ids are those of the user's other pods.
+ * Returns the ID mapping for a pod with `hostUsers: false`. With all host IDs, each pod gets a distinct block, selected
+ * by the last two octets of its IP. A subordinate range fits only one block, so all pods share the same IDs, although
+ * each pod's root is still privileged only in its own namespaces.
  */
 export async function usersOf(ip: string, range: IdRange, disk: Pick<Disk, "readFile">): Promise<UserMapping> {
   if (range === "machine") {
@@ -31,7 +31,7 @@ export async function usersOf(ip: string, range: IdRange, disk: Pick<Disk, "read
   return { uids: uids ?? [], gids: gids ?? [] };
 }
 
-/** Each id is itself. The kernel takes no range that lies in several of those which `map` has. */
+/** Returns an identity mapping. It is split like `map`, because a range may not span several parent ranges. */
 export function sameIds(map: string): UserMapping["uids"] {
   const ranges = map.trim().split("\n").map((line) => line.trim().split(/\s+/).map(Number));
   const ids = ranges.flatMap(([first = 0, , count = 0]) => {
@@ -46,16 +46,16 @@ export function sameIds(map: string): UserMapping["uids"] {
   );
 }
 
-/** With these an image's script starts itself again as somebody else. */
-const stepsDown = ["gosu", "su-exec"].flatMap((name) => {
+/** The tools with which entrypoint scripts drop privileges. */
+const privilegeDropTools = ["gosu", "su-exec"].flatMap((name) => {
   return ["usr/local/bin", "usr/bin", "usr/sbin", "sbin", "bin"].map((directory) => `${directory}/${name}`);
 });
 
 const moreIds = "give the cluster more (apt install uidmap, a line in /etc/subuid and /etc/subgid, stop and start)";
 
 /**
- * Why a container that began as root may have failed where there is one user, and the remedy; null: not for that.
- * @param directory the container's, with its raw output
+ * Diagnoses a root container's failure when only one UID is mapped. Returns the cause and remedy, or null.
+ * @param directory the container's directory, which holds its raw output
  */
 export async function oneUserProblem({ root }: Found, directory: string, disk: Disk): Promise<string | null> {
   const tails = await Promise.all(["stdout", "stderr"].map((name) => readEnd(disk, `${directory}/${name}`, 4096)));
@@ -65,10 +65,10 @@ export async function oneUserProblem({ root }: Found, directory: string, disk: D
   }
   const because = (how: string) =>
     `its image steps down from root by ${how}, and this cluster has one user: set runAsUser, or ${moreIds}`;
-  // Every Debian has setpriv: only the container's output tells whether it was used.
+  // All Debian images contain setpriv, so only the output shows whether it was used.
   if (/setpriv: setres[ug]id failed/.test(output)) return because("setpriv");
   for (const layer of root.kind === "layers" ? root.lower : []) {
-    for (const path of stepsDown) {
+    for (const path of privilegeDropTools) {
       if (await disk.inspect(`${layer}/${path}`).catch(() => null) === null) continue;
       return because(path.slice(path.lastIndexOf("/") + 1));
     }

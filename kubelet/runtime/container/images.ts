@@ -11,7 +11,7 @@ export interface Found {
   readonly reference: string;
   readonly root: RootSpec;
   readonly config: ImageConfig;
-  /** Null for a stored image. The root of a built-in one is prepared when its container starts. */
+  /** Null for a stored image. A built-in image's rootfs is prepared when its container starts. */
   readonly builtIn: BuiltInImage | null;
 }
 
@@ -55,7 +55,7 @@ function foundStored(image: string, { id, names, config, layers }: StoredImage):
   };
 }
 
-/** The image of a container to be made or started. @throws {RuntimeError} */
+/** Looks up a built-in or stored image. @throws {RuntimeError} if it is missing */
 export async function findImage(image: string, store: ImageStore, host: ImageHost): Promise<Found> {
   const builtIn = foundBuiltIn(image, host);
   if (builtIn !== null) return builtIn;
@@ -65,7 +65,7 @@ export async function findImage(image: string, store: ImageStore, host: ImageHos
 }
 
 export function infoOf({ id, names, sizeBytes, config }: StoredImage): ImageInfo {
-  // Only a pull gives an image a name with a digest. One that was built or loaded here cannot be fetched again.
+  // Only pulled images have a digest reference. Built or loaded ones cannot be pulled again, so they are pinned.
   const isOnlyCopy = names.length > 0 && !names.some((name) => name.includes("@"));
   return { id, names, sizeBytes, user: config.user, ...isOnlyCopy && { pinned: true } };
 }

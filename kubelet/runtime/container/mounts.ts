@@ -16,7 +16,7 @@ import { type Mount, RuntimeError } from "../types.ts";
 
 const propagations = { None: "private", HostToContainer: "slave", Bidirectional: "shared" } as const;
 
-/** The volumes of a container, and the files that every container of its pod has. @param shared the sandbox's directory */
+/** Returns a container's volume mounts and the pod's shared files. @param shared the sandbox's directory */
 export async function mountsOf(
   { config, directory, sandbox }: ContainerInstance,
   shared: string,
@@ -43,11 +43,14 @@ export async function mountsOf(
       propagation: "private",
     });
   }
-  // Parents first: what is mounted below another mount lies inside that volume.
+  // Sort parents first, so that nested mounts are not hidden.
   return mounts.sort((a, b) => a.target.length - b.target.length);
 }
 
-/** Few images have a link to nothing on the way to a mount point, so their layers are opened only after a start has failed. */
+/**
+ * Starts a container, and retries with resolved mount points if one is behind a dangling symlink. That is rare, so the
+ * layers are opened only after a failure.
+ */
 export async function startWithMounts(
   { launcher, archives }: { readonly launcher: Launcher; readonly archives: Pick<Archives, "openTree"> },
   spec: ContainerSpec,
@@ -66,7 +69,7 @@ export async function startWithMounts(
   }
 }
 
-/** The block devices among a container's volumes, by their numbers. */
+/** Returns the type and major and minor numbers of a container's device volumes. */
 export async function devicesOf(
   { config }: ContainerInstance,
   { disk, archives }: { readonly disk: Disk; readonly archives: Pick<Archives, "openTree"> },
@@ -77,7 +80,7 @@ export async function devicesOf(
       const tree = archives.openTree("/");
       try {
         const node = tree.stat(toLatin1(utf8(path.slice(1))));
-        // A driver may publish a plain file in the place of a device.
+        // A CSI driver may publish a regular file instead of a device.
         if (node?.kind !== "block" && node?.kind !== "character") return [];
         return [{ type: node.kind === "block" ? "b" : "c", major: node.major, minor: node.minor, readOnly } as const];
       } finally {
@@ -92,7 +95,7 @@ export interface MountParts {
   readonly images: Pick<ImageStore, "find" | "hold">;
 }
 
-/** An image's files. What its links name is in the image, too, or nowhere. */
+/** Returns the mount of an image volume. Symlinks in its subPath cannot escape the image. */
 async function imageVolume(
   { image: { reference, subPath }, containerPath }: Mount & { readonly image: NonNullable<Mount["image"]> },
   holder: string,

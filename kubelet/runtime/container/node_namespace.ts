@@ -12,8 +12,8 @@ interface Deps extends Pick<Platform, "disk" | "timers" | "log"> {
 }
 
 /**
- * The network namespace of an isolated node. A sandbox without containers holds it, from the first hostNetwork pod on; like
- * those of pods it outlives the kubelet.
+ * The network namespace of an isolated node. It is held by a sandbox without containers, which is created for the first
+ * hostNetwork pod and survives kubelet restarts.
  */
 export class NodeNamespace {
   readonly #directory: string;
@@ -48,17 +48,17 @@ export class NodeNamespace {
     await this.#mutex.idle();
   }
 
-  /** @return a process in it */
+  /** Creates the namespace if necessary, and returns the PID of a process inside it. */
   async open(): Promise<number> {
     const { pid } = await this.#mutex.run(async () => {
-      const isThere = this.#holder !== null && await isAlive(this.#deps.disk, this.#holder);
-      return isThere && this.#holder !== null ? this.#holder : this.#holder = await this.#create();
+      const isHolderAlive = this.#holder !== null && await isAlive(this.#deps.disk, this.#holder);
+      return isHolderAlive && this.#holder !== null ? this.#holder : this.#holder = await this.#create();
     });
     await this.#forward();
     return pid;
   }
 
-  /** The proxy serves a pod's host ports on the host. @param config absent: the sandbox has ended */
+  /** Keeps a pod's host ports on the host, where the proxy serves them. @param config absent if the sandbox ended */
   async setHostPorts(sandboxId: string, config?: SandboxConfig): Promise<void> {
     const ports = (config?.isolation?.hostPorts ?? []).map(({ hostPort }) => hostPort);
     if (ports.length > 0) this.#hostPorts.set(sandboxId, ports);
@@ -72,7 +72,7 @@ export class NodeNamespace {
     });
   }
 
-  /** A firewall that is reloaded removes foreign rules. */
+  /** Rewrites the rules periodically, because a firewall reload removes them. */
   #renewLater(): void {
     const { timers, log } = this.#deps;
     this.#timer = timers.schedule(limits.nodeRulesRenewMs, () => {

@@ -7,7 +7,7 @@ import { type ContainerRuntimeConfig, createContainerRuntime } from "./driver.ts
 export interface ContainerParts
   extends
     Pick<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "denoEnv" | "ids" | "servedPorts" | "marks"> {
-  /** Where the node's pods live. It is there before the kubelet starts. */
+  /** The node's pod network, which must be set up before the kubelet starts. */
   readonly network: PodNetwork;
   readonly images: ImageStore;
   readonly archives: Pick<Archives, "openTree">;
@@ -15,7 +15,7 @@ export interface ContainerParts
 
 type Deps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" | "log">;
 
-/** The container runtime with all that it stands on, as this machine has it. */
+/** Creates the container runtime, with this host's launcher and cgroups. */
 export async function openContainerRuntime(
   config: Omit<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "ids" | "denoEnv">,
   { cluster, processor, programs = [], ids = "machine", denoEnv = {}, servedPorts, marks = {}, ...parts }:

@@ -10,7 +10,7 @@ import type { UserFinder } from "./users.ts";
 
 export interface PlannedProgram {
   readonly spec: ProgramSpec;
-  /** Null: neither the spec nor the image names one. */
+  /** Null if neither the spec nor the image sets a stop signal. */
   readonly stopSignal: string | null;
 }
 
@@ -23,8 +23,8 @@ export interface ProgramDeps {
 
 const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** A container that asks for nothing. */
-const usual: ContainerIsolation = {
+/** The isolation of a container that specifies none. */
+const defaultIsolation: ContainerIsolation = {
   privileged: false,
   user: { groups: [], groupsPolicy: "Merge" },
   capabilities: { add: [], drop: [] },
@@ -39,13 +39,13 @@ const usual: ContainerIsolation = {
 /** Checks a container's command and user before anything is created for it. @throws {RuntimeError} */
 export function checkProgram(config: ContainerConfig, image: Found, users: UserFinder): void {
   argvOf(config, image);
-  userOf(config.isolation ?? usual, image, users);
+  userOf(config.isolation ?? defaultIsolation, image, users);
 }
 
 /** Plans a container's command, user and privileges. Its spec overrides its image's defaults. @throws {RuntimeError} */
 export async function planProgram(place: ContainerInstance, image: Found, deps: ProgramDeps): Promise<PlannedProgram> {
   const { config, sandbox } = place;
-  const isolation = config.isolation ?? usual;
+  const isolation = config.isolation ?? defaultIsolation;
   const argv = argvOf(config, image);
   const user = userOf(isolation, image, deps.users);
   const held = heldCapabilities(fromUtf8(await deps.disk.readFile("/proc/self/status")));
@@ -76,7 +76,7 @@ export async function planProgram(place: ContainerInstance, image: Found, deps: 
   };
 }
 
-/** As upstream: `command` replaces the entrypoint and leaves nothing of the image's `CMD`. */
+/** Returns the command line. As upstream, `command` replaces the entrypoint and discards the image's `CMD`. */
 function argvOf(config: ContainerConfig, { config: image }: Found): string[] {
   const argv = config.command.length > 0
     ? [...config.command, ...config.args]
@@ -97,7 +97,7 @@ function userOf({ user }: ContainerIsolation, image: Found, users: UserFinder) {
   }
 }
 
-/** `KEY=value`; a key without a value is empty. */
+/** Parses `KEY=value` entries. A key without `=` gets an empty value. */
 function environmentOf(lines: readonly string[]): Record<string, string> {
   return Object.fromEntries(lines.map((line) => {
     const at = line.indexOf("=");

@@ -26,7 +26,7 @@ export async function readInterfaces(disk: Disk, pid: number): Promise<Interface
   return interfacesOf(fromUtf8(await disk.readFile(`/proc/${pid}/net/dev`)));
 }
 
-/** Two lines of headings, then one for each: received bytes, packets, errors, five more; the same of what was sent. */
+/** Parses /proc/net/dev. After two header lines, each has eight receive and then eight transmit counters. */
 export function interfacesOf(text: string): InterfaceStats[] {
   return text.trimEnd().split("\n").slice(2).flatMap((line) => {
     const [name = "", counts = ""] = line.split(":");

@@ -3,21 +3,21 @@ import type { Archives } from "../../../platform/mod.ts";
 import * as limits from "../../limits.ts";
 import type { Found } from "./images.ts";
 
-/** @throws {UserError} */
-export type UserFinder = (image: Found, wishes: UserRequest) => ContainerUser;
+/** Resolves a container's user and groups. @throws {UserError} */
+export type UserFinder = (image: Found, request: UserRequest) => ContainerUser;
 
-/** Layers never change, and to open them costs more than all else that a start computes: each answer is kept. */
+/** Creates a caching user lookup. Layers are immutable, and opening them dominates the cost of planning a start. */
 export function createUserFinder(archives: Pick<Archives, "openTree">): UserFinder {
   const known = new Map<string, ContainerUser>();
-  return ({ config, root }, wishes) => {
+  return ({ config, root }, request) => {
     const directories = root.kind === "layers" ? root.lower : [];
-    const key = JSON.stringify([directories, config.user, wishes]);
+    const key = JSON.stringify([directories, config.user, request]);
     let user = known.get(key);
     if (user !== undefined) return user;
     const layers: (LayerFiles & { close(): void })[] = [];
     try {
       for (const directory of directories) layers.push(archives.openTree(directory));
-      user = resolveUser(config.user, wishes, layers);
+      user = resolveUser(config.user, request, layers);
     } finally {
       for (const layer of layers) layer.close();
     }

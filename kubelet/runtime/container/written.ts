@@ -3,8 +3,8 @@ import type { Disk } from "../../../platform/mod.ts";
 import { readPods } from "../local/records.ts";
 
 /**
- * Where a container of a node keeps what it has written, the newest of its name; null: there is none.
- * @param dataDirectory the kubelet's
+ * Returns the writable layer of a container's newest instance, or null if there is none.
+ * @param dataDirectory the kubelet's data directory
  */
 export async function findWritten(
   disk: Disk,

@@ -1,6 +1,6 @@
 /**
- * Built-in images under a CRI runtime, which has no call to import an image. The container is made of the runtime's own sandbox
- * image, and Deno, its libraries and the bundle are mounted into it.
+ * Runs built-in images on a CRI runtime, which has no API to import an image. The container uses the runtime's sandbox
+ * image, with Deno, its libraries and the bundle mounted into it.
  */
 import { type BuiltInDeps, BuiltInRoots, inContainer, podEnvironment } from "../container/built_in.ts";
 import { type BuiltInImage, builtInImage, type Program } from "../process/images.ts";
@@ -14,7 +14,7 @@ export interface BuiltInParts {
   readonly programs: readonly Program[];
 }
 
-/** Where the runtime does not say which it uses. */
+/** The fallback if the runtime does not report its sandbox image. */
 const usualSandboxImage = "registry.k8s.io/pause:3.10";
 
 export class CriBuiltIns {
@@ -28,7 +28,7 @@ export class CriBuiltIns {
     this.#roots = new BuiltInRoots({ ...parts, directory: `${dataDirectory}/built-in` }, deps);
   }
 
-  /** Null for `registry.k8s.io/pause`, which the runtime has, and for the image of the host's programs. */
+  /** Looks up a built-in image. Returns null for `registry.k8s.io/pause` and for the host-programs image. */
   find(image: string): BuiltInImage | null {
     const found = image.startsWith("sauropod.dev/")
       ? builtInImage(image, { ...this.#parts, cacheDirectory: "" })
@@ -36,7 +36,7 @@ export class CriBuiltIns {
     return found === null || found.entrypoint.length === 0 ? null : { ...found, hasHostPrograms: false };
   }
 
-  /** Returns the configuration that the CRI runtime gets in the place of `config`. */
+  /** Translates `config` into the configuration that is sent to the CRI runtime. */
   async configOf(
     config: ContainerConfig,
     image: BuiltInImage,
@@ -55,7 +55,7 @@ export class CriBuiltIns {
         ...mounts.map(({ source, target }) => ({ hostPath: source, containerPath: target, readOnly: true })),
         ...config.mounts,
       ],
-      // A built-in image names no user; the sandbox image does.
+      // Default to root, overriding the sandbox image's user, because built-in images specify none.
       ...(isolation === undefined ? {} : { isolation: { ...isolation, user: { uid: 0, ...isolation.user } } }),
     };
   }

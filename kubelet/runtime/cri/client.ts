@@ -5,7 +5,7 @@ import { RuntimeError, type RuntimeErrorKind } from "../types.ts";
 import { criCallMs } from "./limits.ts";
 import { criCodec, type CriInput, type CriMessage, type CriName } from "./messages.ts";
 
-/** Calls that are made, with their service and what they answer; every request is `NAMERequest`. */
+/** The CRI methods in use, with their service and response type. Each request type is `NAMERequest`. */
 const methods = {
   Attach: ["RuntimeService", "AttachResponse"],
   CreateContainer: ["RuntimeService", "CreateContainerResponse"],
@@ -42,7 +42,7 @@ type CriResponse<M extends CriMethod> = CriMessage<typeof methods[M][1]>;
 export interface CriClient {
   /** @throws {GrpcError} */
   call<M extends CriMethod>(method: M, request: Request<M>, timeoutMs?: number): Promise<CriResponse<M>>;
-  /** Streams containers' events as they happen. @param onEnd once, whatever ended them */
+  /** Streams container events. @param onEnd called exactly once, when the stream ends or fails */
   events(
     onEvent: (event: CriMessage<"ContainerEventResponse">) => void,
     onEnd: (error: GrpcError | null) => void,
@@ -50,7 +50,7 @@ export interface CriClient {
   close(): void;
 }
 
-/** @param address `unix:/run/containerd/containerd.sock` */
+/** @param address the runtime's socket, such as `unix:/run/containerd/containerd.sock` */
 export function createCriClient(address: Address, deps: { dialHttp2: DialHttp2; timers: Timers }): CriClient {
   const grpc = new GrpcClient({ address }, { dial: deps.dialHttp2, timers: deps.timers });
   return {
@@ -58,7 +58,7 @@ export function createCriClient(address: Address, deps: { dialHttp2: DialHttp2; 
       const [service, answer] = methods[method];
       const bytes = criCodec.encode(`${method}Request`, request);
       const message = await grpc.unary(`/runtime.v1.${service}/${method}`, bytes, timeoutMs);
-      return decode(answer, message) as CriResponse<M>; // the table that the type is derived from says so
+      return decode(answer, message) as CriResponse<M>; // The type is derived from the same `methods` table.
     },
     events(onEvent, onEnd) {
       return grpc.stream("/runtime.v1.RuntimeService/GetContainerEvents", {
@@ -91,7 +91,7 @@ export function isUnimplemented(error: unknown): boolean {
   return error instanceof GrpcError && error.code === grpcCode.unimplemented;
 }
 
-/** The runtime's refusal in the kubelet's words. @param kind when the status says no more than that it failed */
+/** Converts a gRPC error to a RuntimeError. @param kind used unless the status code maps to a specific kind */
 export function refusal(error: unknown, kind: RuntimeErrorKind = "failed"): unknown {
   if (!(error instanceof GrpcError)) return error;
   const known = error.code === grpcCode.notFound

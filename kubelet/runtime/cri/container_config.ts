@@ -15,14 +15,14 @@ import { namespacesOf } from "./sandbox_config.ts";
 export interface CriContainerOptions {
   readonly owner: PodOwner;
   readonly sandbox: SandboxConfig;
-  /** Below the sandbox's log directory. */
+  /** The log file's path, relative to the sandbox's log directory. */
   readonly logPath: string;
-  /** `USER` of the image, without a group: needed when the pod names a group alone. */
+  /** The image's `USER` without its group. It is needed when the pod sets only `runAsGroup`. */
   readonly imageUser: string;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** A container in CRI's words. @throws {RuntimeError} for a stop signal that CRI has no number for */
+/** Converts a container's configuration to CRI. @throws {RuntimeError} for a stop signal that CRI lacks */
 export function criContainer(config: ContainerConfig, place: CriContainerOptions): CriInput<"ContainerConfig"> {
   const { name, attempt, image, command, args, env, workingDir, stdin, tty, isolation } = config;
   const { owner, sandbox, logPath } = place;
@@ -76,7 +76,7 @@ function securityContext(
   };
 }
 
-/** Runtimes take a group only beside a user. */
+/** Returns the user fields. Runtimes reject a group without a user, so the image's user is filled in. */
 function userOf(
   { uid, gid }: ContainerIsolation["user"],
   imageUser: string,

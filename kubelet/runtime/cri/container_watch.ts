@@ -17,28 +17,28 @@ import { eventsRetryMs, relistMs } from "./limits.ts";
 import { containerStates, type CriMessage } from "./messages.ts";
 
 export interface KnownContainer extends RuntimeContainer {
-  /** Absolute. */
+  /** The absolute path of the container's log. */
   readonly logPath: string;
   readonly stdin: boolean;
   readonly tty: boolean;
 }
 
-/** A container whose end nobody saw is reported with this exit code and reason. */
+/** The exit code and reason reported for a container whose state is unknown. */
 const unknownEnd = { exitCode: 137, reason: "ContainerStatusUnknown" } as const;
 
 /**
- * How containers stand. A runtime lists little of each, and tells the rest one by one: that is asked for once in each of a
- * container's three states. Changes are found by looking every second, and sooner where the runtime tells of them.
+ * Tracks container states, like upstream's PLEG. It relists every second and on runtime events. Listings lack details,
+ * so ContainerStatus is called once for each of a container's three states.
  */
 export class ContainerWatch {
   readonly #owner: PodOwner;
   readonly #client: CriClient;
   readonly #deps: Pick<Platform, "timers" | "log">;
   readonly #known = new Map<string, { readonly state: number; readonly container: KnownContainer }>();
-  /** The containers that the last listing showed, each with the pod that it belongs to. */
+  /** Maps each `ID STATE` key from the last listing to its pod's UID. */
   #seen = new Map<string, string>();
   #onChange: (podUid: string) => void = () => {};
-  #looking: Promise<void> | null = null;
+  #relisting: Promise<void> | null = null;
   #timer: Timer | null = null;
   #cancelEvents: () => void = () => {};
   #failing = false;
@@ -52,7 +52,7 @@ export class ContainerWatch {
 
   async start(onChange: (podUid: string) => void): Promise<void> {
     this.#onChange = onChange;
-    this.#seen = await this.#look();
+    this.#seen = await this.#listStates();
     this.#schedule();
     void this.#listen();
   }
@@ -61,10 +61,10 @@ export class ContainerWatch {
     this.#stopped = true;
     this.#timer?.cancel();
     this.#cancelEvents();
-    await this.#looking;
+    await this.#relisting;
   }
 
-  /** As it stood when it was last listed. */
+  /** Returns a container as of the last listing. */
   get(id: string): KnownContainer | undefined {
     return this.#known.get(id)?.container;
   }
@@ -90,7 +90,7 @@ export class ContainerWatch {
       this.#known.set(listed.id, { state: status.state, container });
       return container;
     } catch (error) {
-      if (isNotFound(error)) return null; // removed since it was listed
+      if (isNotFound(error)) return null; // The container was removed after the listing.
       throw error;
     }
   }
@@ -101,8 +101,8 @@ export class ContainerWatch {
 
   #relist(): Promise<void> {
     this.#timer?.cancel();
-    return this.#looking ??= this.#compare().finally(() => {
-      this.#looking = null;
+    return this.#relisting ??= this.#compare().finally(() => {
+      this.#relisting = null;
       this.#schedule();
     });
   }
@@ -110,7 +110,7 @@ export class ContainerWatch {
   async #compare(): Promise<void> {
     try {
       const before = this.#seen;
-      this.#seen = await this.#look();
+      this.#seen = await this.#listStates();
       const changed = new Set<string>();
       for (const [key, podUid] of this.#seen) if (!before.has(key)) changed.add(podUid);
       for (const [key, podUid] of before) if (!this.#seen.has(key)) changed.add(podUid);
@@ -124,8 +124,8 @@ export class ContainerWatch {
     }
   }
 
-  /** Every container and sandbox with its state. */
-  async #look(): Promise<Map<string, string>> {
+  /** Lists all containers and sandboxes, as a map from `ID STATE` to pod UID. */
+  async #listStates(): Promise<Map<string, string>> {
     const filter = { label_selector: selectorOf(this.#owner) };
     const [{ containers }, { items }] = await Promise.all([
       this.#client.call("ListContainers", { filter }),
@@ -136,7 +136,7 @@ export class ContainerWatch {
     );
   }
 
-  /** Runtimes before containerd 1.7 have no events: looking must do. */
+  /** Relists on each container event. Runtimes before containerd 1.7 have no events and rely on polling. */
   async #listen(): Promise<void> {
     while (!this.#stopped) {
       const ended = Promise.withResolvers<number>();
@@ -152,7 +152,7 @@ export class ContainerWatch {
         if (this.#stopped) this.#cancelEvents();
         if (await ended.promise === grpcCode.unimplemented) return;
       } catch {
-        // It is gone; looking finds that out, too, and says so.
+        // The runtime is unreachable, which the periodic relist also detects and logs.
       }
       const waiting = new AbortController();
       this.#cancelEvents = () => waiting.abort();

@@ -20,7 +20,7 @@ export async function removeImage(client: CriClient, id: string): Promise<void> 
   }
 }
 
-/** With one credential after the other, then without. */
+/** Pulls an image, trying each credential in turn and then anonymous access. */
 export async function pullImage(
   client: CriClient,
   image: string,

@@ -1,28 +1,25 @@
 import type { SandboxConfig } from "../types.ts";
 
-/** The labels and annotations that upstream's kubelet uses, by which `crictl` and others know pods. */
+/** The labels of upstream's kubelet, by which `crictl` and other tools identify pods. */
 export const podNameLabel = "io.kubernetes.pod.name";
 const podNamespaceLabel = "io.kubernetes.pod.namespace";
 export const podUidLabel = "io.kubernetes.pod.uid";
 export const containerNameLabel = "io.kubernetes.container.name";
 const clusterLabel = "sauropod.dev/cluster";
 const nodeLabel = "sauropod.dev/node";
-/**
- * This annotation stores a sandbox's configuration. CRI wants that again with each container, also from a restarted
- * kubelet.
- */
+/** Stores a sandbox's configuration, which CRI requires with each container, even after a kubelet restart. */
 export const configAnnotation = "sauropod.dev/sandbox";
-/** On containers whose input is open, and that have a terminal. */
+/** These annotations record whether a container has stdin open and has a terminal. */
 export const stdinAnnotation = "sauropod.dev/stdin";
 export const ttyAnnotation = "sauropod.dev/tty";
-/** On containers of a built-in image, which the runtime knows under another: its name, and its id. */
+/** These annotations record a built-in image's name and ID, because the runtime sees only the sandbox image. */
 export const imageAnnotation = "sauropod.dev/image";
 export const imageIdAnnotation = "sauropod.dev/image-id";
 
 /** The owner of a pod in the runtime, which several kubelets may share. */
 export interface PodOwner {
   readonly cluster: string;
-  /** Absent: of any node. */
+  /** If absent, pods of all nodes match. */
   readonly node?: string;
 }
 

@@ -5,8 +5,8 @@ import { selectorOf } from "./labels.ts";
 import type { CriParts } from "./runtime.ts";
 
 /**
- * Ends the pods of a cluster whose kubelets have ended, and removes their containers and cgroups from the runtime, which
- * would keep them for ever. Idempotent. @throws {RuntimeError} when the runtime does not answer
+ * Removes a stopped cluster's pods, containers and cgroups, which the runtime would otherwise keep for ever. It is
+ * idempotent. @throws {RuntimeError} if the runtime is unreachable
  */
 export async function removeCriPods(
   { address, cluster, dialHttp2 }: CriParts,
@@ -24,7 +24,7 @@ export async function removeCriPods(
   } finally {
     client.close();
   }
-  // The runtime has ended whatever ran there.
+  // No signals are needed, because the runtime has stopped all processes.
   const cgroups = await openCgroups({ ...deps, signal: () => Promise.resolve() });
   await cgroups.removeTree(podCgroup({ cluster }));
 }

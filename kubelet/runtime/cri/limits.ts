@@ -1,14 +1,14 @@
-/** Every bound of talking to a container runtime over CRI. */
+/** The limits of the CRI client. */
 
-/** A call that the runtime answers by itself; upstream's --runtime-request-timeout. */
+/** The timeout of ordinary calls, as upstream's --runtime-request-timeout. */
 export const criCallMs = 120_000;
-/** A pull, which takes as long as the network does. */
+/** The timeout of an image pull. */
 export const criPullMs = 30 * 60_000;
-/** How often containers are looked at: a runtime need not tell of their ends. Upstream's. */
+/** The container relist interval, as upstream. It is needed because runtimes may not send exit events. */
 export const relistMs = 1_000;
-/** Before events are asked for again when they broke off. */
+/** The delay before reconnecting a broken event stream. */
 export const eventsRetryMs = 5_000;
-/** How often logs are looked at for their size. */
+/** The interval at which logs are checked for rotation. */
 export const logRotationMs = 10_000;
 /** The size limit of the status that the runtime sends when a command ends. */
 export const maxStatusBytes = 64 * 1024;

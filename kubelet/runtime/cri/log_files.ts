@@ -5,7 +5,7 @@ import type { LogChunk, LogCursor } from "../types.ts";
 
 const lineFeed = 10;
 
-/** Where the runtime writes a container's log, and where that is put when it has grown: `0.log`, `0.log.1`, `0.log.2`. */
+/** The location of a container's log, such as `0.log`. Rotated files get a generation suffix: `0.log.1`. */
 export interface LogLocation {
   readonly directory: string;
   readonly name: string;
@@ -29,9 +29,9 @@ export class LogFiles {
     for (;;) {
       const current = generation >= (this.#generation ?? newest);
       const bytes = await this.#part(current ? this.#place.name : this.#rotated(generation), offset);
-      // It was put aside while it was read: read it again under its new name.
+      // The file was rotated during the read, so read it again under its new name.
       if (current && generation < (this.#generation ?? newest)) continue;
-      // A line that is longer than a chunk, where the runtime does not cut lines, must not be waited for.
+      // If the runtime does not split long lines, a full chunk may have no newline. Return it, or reading would stall.
       const isStuck = bytes.length === limits.logChunkBytes && !bytes.includes(lineFeed);
       const whole = isStuck ? bytes : bytes.subarray(0, bytes.lastIndexOf(lineFeed) + 1);
       if (whole.length > 0) return { bytes: whole, cursor: { generation, offset: offset + whole.length } };
@@ -41,7 +41,7 @@ export class LogFiles {
     }
   }
 
-  /** Puts a log that has grown too long aside. @param reopen tells the runtime to begin another */
+  /** Rotates the log if it is too large. @param reopen makes the runtime open a new log file */
   async rotate(reopen: () => Promise<void>): Promise<void> {
     const { directory, name } = this.#place;
     const newest = await this.#newest();
@@ -76,7 +76,7 @@ export class LogFiles {
     return `${this.#place.name}.${generation}`;
   }
 
-  /** An earlier kubelet may have put some aside. */
+  /** Returns the current generation, scanning the directory once for files that an earlier kubelet rotated. */
   async #newest(): Promise<number> {
     if (this.#generation !== null) return this.#generation;
     const prefix = `${this.#place.name}.`;

@@ -1,8 +1,8 @@
 import { type InputOf, type MessageOf, protobufCodec } from "../../../base/protobuf.ts";
 
 /**
- * The messages of CRI's `runtime.v1` with their fields' numbers; enums are numbers, named below. Left out: what is Windows'
- * alone, and what this kubelet neither asks nor reads. A map is a list of pairs on the wire.
+ * The CRI `runtime.v1` messages with their field numbers, omitting Windows-only and unused fields. Enums are numbers,
+ * named below, and maps are lists of pairs, as on the wire.
  */
 const schema = {
   Pair: { key: [1, "string"], value: [2, "string"] },

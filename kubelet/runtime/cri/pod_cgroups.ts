@@ -5,18 +5,18 @@ import type { SandboxConfig } from "../types.ts";
 import { type CriClient, isUnimplemented } from "./client.ts";
 import { cgroupDrivers, type CriMessage } from "./messages.ts";
 
-/** The cgroups that hold all containers of a pod. As upstream, the kubelet creates each and names it to the runtime. */
+/** Manages pod-level cgroups. As upstream, the kubelet creates them and passes their paths to the runtime. */
 export interface PodCgroups {
   /** Returns the cgroup parent for the sandbox's configuration; "" leaves the choice to the runtime. */
   parentOf(config: SandboxConfig): string;
   create(config: SandboxConfig): Promise<void>;
-  /** An earlier kubelet made it. */
+  /** Takes over a pod cgroup that an earlier kubelet created. */
   adopt(config: SandboxConfig): Promise<void>;
-  /** Once nothing of the pod is left. */
+  /** Removes a pod's cgroup, after all its containers are gone. */
   remove(config: SandboxConfig): Promise<void>;
 }
 
-/** Until the runtime has been asked. */
+/** A no-op implementation, used until the runtime's cgroup driver is known. */
 export const noPodCgroups: PodCgroups = {
   parentOf: () => "",
   create: () => Promise.resolve(),
@@ -25,8 +25,8 @@ export const noPodCgroups: PodCgroups = {
 };
 
 /**
- * The parent for a runtime with systemd's cgroup driver, which refuses anything but a slice. systemd makes it. All pods share
- * one, because a slice that nobody stops stays until the next boot.
+ * The cgroup parent with the systemd driver, which accepts only slices and creates them itself. All pods share one
+ * slice, because a slice remains until reboot unless it is stopped.
  */
 const systemdParent = "/sauropod.slice";
 
@@ -68,7 +68,7 @@ async function usesSystemd(client: CriClient): Promise<boolean> {
     return linux?.cgroup_driver === cgroupDrivers.systemd;
   } catch (error) {
     if (!isUnimplemented(error)) throw error;
-    // Before containerd 2.0 only its configuration tells.
+    // Before containerd 2.0, the cgroup driver is only visible in its configuration.
     const { info }: CriMessage<"StatusResponse"> = await client.call("Status", { verbose: true });
     return info.some(({ value }) => /"SystemdCgroup":\s*true/.test(value));
   }

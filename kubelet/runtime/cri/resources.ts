@@ -2,7 +2,7 @@ import { cpuPeriodMicros, cpuQuotaMicros, cpuShares, hugePageFileSize } from "..
 import type { Resources } from "../types.ts";
 import type { CriInput } from "./messages.ts";
 
-/** Limits in the numbers of cgroups. 0 leaves one as it is, -1 takes it away. */
+/** Converts resources to CRI's cgroup values, where 0 leaves a limit unchanged and -1 removes it. */
 export function linuxResources(resources: Resources, oomScoreAdj = 0): CriInput<"LinuxContainerResources"> {
   const { cpuRequestMillis, cpuLimitMillis, memoryLimitBytes, hugePages = {} } = resources;
   return {
@@ -10,7 +10,7 @@ export function linuxResources(resources: Resources, oomScoreAdj = 0): CriInput<
     cpu_period: cpuPeriodMicros,
     cpu_quota: cpuLimitMillis === undefined ? -1 : cpuQuotaMicros(cpuLimitMillis),
     memory_limit_in_bytes: memoryLimitBytes ?? 0,
-    // Memory and swap together: as much as memory alone is no swap.
+    // This limit covers memory plus swap, so setting it to the memory limit disables swap.
     memory_swap_limit_in_bytes: memoryLimitBytes ?? 0,
     oom_score_adj: oomScoreAdj,
     hugepage_limits: Object.entries(hugePages).map(([size, bytes]) => ({
