@@ -19,10 +19,13 @@ export type Failure = Omit<StartFailure, "atMs" | "retryAtMs">;
 
 export type StartResult =
   | { readonly ok: true }
-  /** Null: the runtime holds a record of the failed start, which says it all. */
+  /** `failure` is null if the runtime has its own record of the failed start. */
   | { readonly ok: false; readonly failure: Failure | null };
 
-/** Image, volumes, environment, container, start, post-start hook; events in the kubelet's words. Never rejects. */
+/**
+ * Pulls the image, prepares volumes and environment, creates and starts the container, and runs its postStart hook. It
+ * emits upstream's events, and never rejects.
+ */
 export async function startContainer(node: NodeContext, request: StartRequest): Promise<StartResult> {
   const { pod, container } = request;
   const reference = referenceTo(pods, pod, fieldPathOf(pod, container.name));
@@ -46,14 +49,14 @@ export async function startContainer(node: NodeContext, request: StartRequest): 
   return await createAndStart(node, request, config, recordEvent);
 }
 
-/** `spec.containers{name}`, `spec.initContainers{name}`, ... */
+/** Returns a container's field path for events, such as `spec.containers{name}`. */
 export function fieldPathOf(pod: Readonly<Pod>, name: string): string {
   const field = (["initContainers", "ephemeralContainers"] as const)
     .find((list) => (pod.spec?.[list] ?? []).some((each) => each.name === name));
   return `spec.${field ?? "containers"}{${name}}`;
 }
 
-/** The pod's volumes; null when one cannot be made, of which an event tells. */
+/** Sets up the pod's volumes. On failure it emits a FailedMount event and returns null. */
 export async function setUpVolumes(
   node: NodeContext,
   pod: Readonly<Pod>,
@@ -71,7 +74,7 @@ export async function setUpVolumes(
   }
 }
 
-/** Builds the container's configuration for the runtime, or says why the spec cannot be followed. */
+/** Builds the container's configuration for the runtime, or returns an error message. */
 async function configOf(
   node: NodeContext,
   request: StartRequest,
@@ -85,7 +88,7 @@ async function configOf(
   if (refusal !== null) return refusal;
   const { env } = environment;
   try {
-    // The prober reads these annotations, but only here can a bad one be reported.
+    // Validate the readiness annotations here, because the prober that uses them cannot report errors.
     if (!node.runtime.reachable) simulatedReadyAfterMs(pod);
     return {
       name: container.name,
@@ -107,7 +110,7 @@ async function configOf(
   }
 }
 
-/** A container for debugging may share the processes of another one. */
+/** Returns a container's isolation, resolving an ephemeral container's target to a container ID. */
 async function isolationOf(node: NodeContext, { pod, container }: StartRequest): Promise<ContainerIsolation> {
   const isolation = containerIsolation(pod, container, node.facts);
   const target = pod.spec?.ephemeralContainers?.find((each) => each.name === container.name)?.targetContainerName;
@@ -146,7 +149,7 @@ async function createAndStart(
   if (hook === undefined || handlers === null) return { ok: true };
   const outcome = await runHook(hook, { containerId: id, spec: container, podIP }, { signal }, handlers);
   if (!outcome.ok && !signal.aborted) {
-    // Not its output, in which secrets may be.
+    // The hook's output is omitted, because it may contain secrets.
     recordEvent("Warning", "FailedPostStartHook", "PostStartHook failed");
     recordEvent("Normal", "Killing", "FailedPostStartHook");
     await node.runtime.stopContainer(id, (pod.spec?.terminationGracePeriodSeconds ?? 30) * 1000);

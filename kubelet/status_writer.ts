@@ -14,23 +14,23 @@ export interface StatusSubject {
   readonly pod: Readonly<PodObject>;
   /** The UID of the pod's object in the API, or null if it has none now. */
   readonly apiUid: string | null;
-  /** The API has it as this now. */
+  /** Called with the pod that the API server returned after a write. */
   update(pod: Readonly<PodObject>): void;
-  /** Until `work` succeeds or the kubelet stops. */
+  /** Retries `work` until it succeeds or the kubelet stops. */
   retry(work: () => Promise<void>): Promise<void>;
 }
 
-/** Brings what the kubelet says of one pod to the API: one write at a time, always the newest. */
+/** Writes one pod's status to the API server, one write at a time and always with the latest status. */
 export class StatusWriter {
   readonly #node: Pick<NodeContext, "client" | "clock" | "timers" | "metrics">;
   readonly #subject: StatusSubject;
-  /** Until what a starting pod has to say is written. */
-  #later: Timer | null = null;
+  /** The timer of a starting pod's delayed status write. */
+  #delayedWrite: Timer | null = null;
   #desired: PodStatus | null = null;
-  /** The last one that the API took. */
+  /** The last status that the API server accepted. */
   #written: PodStatus | null = null;
   #writing = false;
-  /** When what the API has began to differ, monotonic; null: it does not. */
+  /** The monotonic time since which a status has been waiting to be written, or null if none is. */
   #unwrittenSince: number | null = null;
   #stopped = false;
 
@@ -39,30 +39,30 @@ export class StatusWriter {
     this.#subject = subject;
   }
 
-  /** Nothing more is written. */
+  /** Stops all further writes. */
   stop(): void {
     this.#stopped = true;
-    this.#later?.cancel();
+    this.#delayedWrite?.cancel();
   }
 
   /**
-   * @param isPassing something of the pod is being started. Its status waits a moment: mostly the pod runs by then, and one
-   * write says all, where several would have held that one up.
+   * Queues a status for writing.
+   * @param isStarting delays the write briefly. The pod is usually running by then, so one write replaces several.
    */
-  report(status: PodStatus, isPassing: boolean): void {
+  report(status: PodStatus, isStarting: boolean): void {
     this.#desired = status;
     this.#unwrittenSince ??= this.#node.clock.monotonic();
-    if (isPassing && this.#later !== null) return;
-    this.#later?.cancel();
-    this.#later = null;
-    if (!isPassing) return void this.#write();
-    this.#later = this.#node.timers.schedule(limits.startingStatusMs, () => {
-      this.#later = null;
+    if (isStarting && this.#delayedWrite !== null) return;
+    this.#delayedWrite?.cancel();
+    this.#delayedWrite = null;
+    if (!isStarting) return void this.#write();
+    this.#delayedWrite = this.#node.timers.schedule(limits.startingStatusMs, () => {
+      this.#delayedWrite = null;
       void this.#write();
     });
   }
 
-  /** Whether the API has the last word. */
+  /** Whether the API server has the latest status. */
   get isWritten(): boolean {
     const wanted = this.#desired;
     return wanted === null || sameJson(this.#written, wanted) ||
@@ -92,11 +92,11 @@ export class StatusWriter {
             wrote = true;
             this.#subject.update(answer);
           } catch (error) {
-            // The object has gone: the informer will say so.
+            // The pod was deleted, which the informer will report.
             if (isNotFound(error)) return;
             throw error;
           }
-          // Only what was decided since is written next: an API that keeps a value its own way is not argued with.
+          // Write again only for a newer status. Otherwise a value that the server normalizes would cause a loop.
           if (this.#desired === wanted) return this.#settled(wrote);
         }
       });
@@ -105,7 +105,7 @@ export class StatusWriter {
     }
   }
 
-  /** The API has all that was decided. @param wrote something had to be written for it */
+  /** Records that the API server is up to date. @param wrote whether that required a write */
   #settled(wrote: boolean): void {
     const { clock, metrics } = this.#node;
     if (wrote && this.#unwrittenSince !== null) {

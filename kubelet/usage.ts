@@ -14,7 +14,7 @@ export interface UsageDeps {
   readonly nodeName: string;
   readonly clock: Clock;
   readonly disk: Disk;
-  /** On the disk that pods use. */
+  /** A path on the disk that pods use. */
   readonly storage: string;
   readonly stats: () => Promise<RuntimeStats>;
   readonly pods: () => readonly PodOnNode[];
@@ -31,7 +31,7 @@ export interface Usage {
 
 export function createUsage(deps: UsageDeps): Usage {
   const { clock, disk, nodeName } = deps;
-  /** The last two that are a while apart: usage of the moment is a difference over a time that says something. */
+  /** The last two samples that are at least `usageWindowMs` apart. CPU rates need a window this long to be useful. */
   let [older, newer]: [UsageSample | null, UsageSample | null] = [null, null];
   let latest: { readonly atMs: number; readonly sample: Promise<UsageSample> } | null = null;
 
@@ -53,7 +53,7 @@ export function createUsage(deps: UsageDeps): Usage {
     return sample;
   }
 
-  /** However many ask, the cgroups are read once in a while. */
+  /** Returns a sample, cached for `usageReuseMs` so that frequent requests do not each read the cgroups. */
   function sample(): Promise<UsageSample> {
     const now = clock.monotonic();
     if (latest === null || now - latest.atMs >= limits.usageReuseMs) latest = { atMs: now, sample: take() };

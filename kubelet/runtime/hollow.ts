@@ -37,12 +37,12 @@ interface Simulated {
 /** Tests use this tag, which no real image would have, to ask for an image that cannot be pulled. */
 const missingTag = "404";
 
-/** 128 + SIGTERM: how a program that does not handle the signal ends. */
+/** The exit code after an unhandled SIGTERM (128 + 15). */
 const terminatedCode = 143;
 
 /**
- * Pods without processes: any image but those with the tag `404`, nothing but records, thousands in one kubelet. Containers
- * that are there to do something have done it as soon as they run.
+ * A simulated runtime whose containers are in-memory records, so one kubelet can hold thousands. Every image exists
+ * except those tagged `404`. Run-to-completion containers exit as soon as they have started.
  */
 export class HollowRuntime implements ContainerRuntime {
   readonly name = "hollow";
@@ -55,7 +55,7 @@ export class HollowRuntime implements ContainerRuntime {
   readonly #addresses: AddressPool;
   readonly #sandboxes = new Map<string, Mutable<Sandbox>>();
   readonly #containers = new Map<string, Simulated>();
-  /** Ids by pod: a kubelet asks pod by pod, and must not look at all of them each time. */
+  /** The sandbox and container IDs of each pod, so that per-pod queries need no full scan. */
   readonly #byPod = new Map<string, Set<string>>();
   readonly #starting = new Map<Timer, () => void>();
 
@@ -80,8 +80,8 @@ export class HollowRuntime implements ContainerRuntime {
   }
 
   /**
-   * Makes a pod that the API says is running so again, at its address, as if its containers had outlived the kubelet.
-   * A pod that is known already, or not running, is left alone.
+   * Recreates a pod that the API shows as running, with the same IP, as if it had survived a kubelet restart. Known or
+   * non-running pods are ignored.
    */
   restore(pod: Readonly<Pod>): void {
     const { uid = "", namespace = "", name = "" } = pod.metadata ?? {};
@@ -112,7 +112,7 @@ export class HollowRuntime implements ContainerRuntime {
         imageId: each.imageID,
       }, unlessInvalid(() => simulatedExit(pod, each.name), undefined));
     }
-    for (const each of this.#containersOf(uid)) this.#endIfDone(each);
+    for (const each of this.#containersOf(uid)) this.#scheduleExit(each);
   }
 
   async runPodSandbox(config: SandboxConfig): Promise<Sandbox> {
@@ -165,14 +165,14 @@ export class HollowRuntime implements ContainerRuntime {
     const { container } = found;
     if (container.state !== "created") return;
     if (this.#config.startDelayMs > 0) await this.#delay(this.#config.startDelayMs);
-    if (container.state !== "created" || !this.#containers.has(id)) return; // removed meanwhile
+    if (container.state !== "created" || !this.#containers.has(id)) return; // It was removed during the delay.
     container.state = "running";
     container.startedAtMs = this.#deps.clock.now();
-    this.#endIfDone(found);
+    this.#scheduleExit(found);
   }
 
-  /** In a turn of its own, for it was seen running first. */
-  #endIfDone(simulated: Simulated): void {
+  /** Schedules a container's scripted exit. A timer is always used, so it is observed as running first. */
+  #scheduleExit(simulated: Simulated): void {
     const { container, exit } = simulated;
     if (exit === undefined || container.state !== "running") return;
     const leftMs = container.startedAtMs + (exit.afterMs ?? 0) - this.#deps.clock.now();
@@ -180,7 +180,7 @@ export class HollowRuntime implements ContainerRuntime {
     simulated.exitTimer = this.#deps.timers.schedule(Math.max(this.#config.startDelayMs, leftMs), end);
   }
 
-  /** A simulated container obeys SIGTERM at once. */
+  /** Stops a simulated container immediately, ignoring the grace period. */
   async stopContainer(id: string, _graceMs: number): Promise<void> {
     const found = this.#containers.get(id);
     if (found !== undefined) this.#end(found.container, terminatedCode);
@@ -238,7 +238,7 @@ export class HollowRuntime implements ContainerRuntime {
     return name === null || name.tag === missingTag ? null : { id: `${name.repository}@simulated`, sizeBytes: 0 };
   }
 
-  /** Every image is there, so none is named. */
+  /** Returns no images: every image counts as present, so there is no list. */
   async listImages(): Promise<ImageInfo[]> {
     return [];
   }

@@ -11,18 +11,18 @@ export interface RuntimeConfig {
   readonly runtime: "container" | "process" | "hollow" | "cri";
   readonly nodeName: string;
   readonly nodeAddress: string;
-  /** Absolute. */
+  /** The absolute path of the kubelet's data directory. */
   readonly dataDirectory: string;
   readonly podCidr: string;
-  /** Absolute path of the Deno executable, for the built-in images: of the container and process runtimes. */
+  /** The absolute path of the Deno executable that runs built-in images in the container and process runtimes. */
   readonly denoPath?: string;
-  /** Marks every process of a container as SAUROPOD_CONTAINER_OF; default: `dataDirectory`. */
+  /** The value of SAUROPOD_CONTAINER_OF, which marks all container processes. It defaults to `dataDirectory`. */
   readonly owner?: string;
   /** The time that a container takes to start in the hollow runtime. */
   readonly hollowStartDelayMs?: number;
-  /** Further images of the process runtime, beside those that every node has. */
+  /** Additional built-in images for the process runtime. */
   readonly programs?: readonly Program[];
-  /** For the process runtime: why this machine cannot run containers, with the cure. */
+  /** For the process runtime: why this host cannot run containers, and how to fix that. */
   readonly containerObstacle?: string | undefined;
   /** The dependencies of the container runtime. */
   readonly containers?: ContainerParts;
@@ -34,7 +34,10 @@ export type RuntimeDeps = Omit<Platform, "metrics">;
 
 const defaultHollowStartDelayMs = 50;
 
-/** Isolated containers are loaded when they are wanted: other nodes need no Linux, and less memory. */
+/**
+ * Creates the configured runtime. The container and CRI runtimes are imported lazily, so that other nodes need no Linux
+ * and use less memory.
+ */
 export async function openRuntime(config: RuntimeConfig, deps: RuntimeDeps): Promise<ContainerRuntime> {
   const { runtime, podCidr, nodeAddress, dataDirectory, denoPath, owner = dataDirectory, programs = [] } = config;
   if (runtime === "hollow") {

@@ -50,7 +50,7 @@ export class PodLogs {
   }
 
   async link(pod: PodName, { id, name, attempt }: ContainerName): Promise<void> {
-    const link = fitted("", pod.name, `_${pod.namespace}_${name}-${id}.log`);
+    const link = truncatedFileName("", pod.name, `_${pod.namespace}_${name}-${id}.log`);
     await this.#disk.link(`../${podPath(pod)}/${name}/${attempt}.log`, `${this.#root}/containers/${link}`);
   }
 
@@ -62,10 +62,10 @@ export class PodLogs {
 }
 
 function podPath({ namespace, name, podUid }: PodName): string {
-  return `pods/${fitted(`${namespace}_`, name, `_${podUid}`)}`;
+  return `pods/${truncatedFileName(`${namespace}_`, name, `_${podUid}`)}`;
 }
 
-/** A pod's name may be as long as a file's: it is cut where the whole would be too long. */
-function fitted(before: string, podName: string, after: string): string {
+/** Builds a file name, truncating the pod's name so that the result fits the file name limit. */
+function truncatedFileName(before: string, podName: string, after: string): string {
   return before + podName.slice(0, maxFileNameBytes - before.length - after.length) + after;
 }

@@ -3,18 +3,18 @@ import { Mutex } from "../../platform/async/mod.ts";
 import type { Log } from "../../platform/mod.ts";
 import type { SandboxIsolation } from "./types.ts";
 
-type Asked = Pick<SandboxIsolation, "qosClass" | "resources">;
+type PodRequests = Pick<SandboxIsolation, "qosClass" | "resources">;
 
 /**
- * Weighs the cgroups of a node's QoS classes by what their pods asked for: when the CPUs are busy, pods that asked for
- * nothing get what the others leave, however many they are.
+ * Sets the CPU weights of a node's QoS cgroups from their pods' requests. Under contention, BestEffort pods get only
+ * the leftover CPU, however many of them there are.
  */
 export class QosLevels {
   readonly #place: { readonly cluster: string; readonly node: string };
   readonly #cgroups: Cgroups;
   readonly #log: Log;
   /** The requests of each pod, by its UID. */
-  readonly #pods = new Map<string, Asked>();
+  readonly #pods = new Map<string, PodRequests>();
   readonly #written = new Map<string, number>();
   readonly #mutex = new Mutex();
 
@@ -24,8 +24,8 @@ export class QosLevels {
     this.#log = log;
   }
 
-  /** A pod whose cgroup exists, or what it was resized to. */
-  set(podUid: string, { qosClass, resources }: Asked): Promise<void> {
+  /** Records the requests of a new or resized pod, whose cgroup must exist. */
+  set(podUid: string, { qosClass, resources }: PodRequests): Promise<void> {
     this.#pods.set(podUid, { qosClass, resources });
     return this.#apply();
   }
@@ -34,10 +34,10 @@ export class QosLevels {
     return this.#pods.delete(podUid) ? this.#apply() : Promise.resolve();
   }
 
-  /** One after the other, so that the newest is what stays. */
+  /** Writes the weights. Writes are serialized, so the latest values win. */
   #apply(): Promise<void> {
     return this.#mutex.run(() => this.#write()).catch((error) => {
-      // Pods have their own limits all the same.
+      // This is not fatal, because each pod's own limits still apply.
       this.#log.warn("failed to update the QoS cgroups", { error: String(error) });
     });
   }
@@ -48,7 +48,7 @@ export class QosLevels {
     for (const [qosClass, resources] of [["Burstable", burstable], ["BestEffort", besteffort]] as const) {
       const path = qosCgroup(this.#place, qosClass);
       const millis = resources.cpuRequestMillis ?? 0;
-      // Before its first pod a class has no group.
+      // A QoS class has no cgroup until its first pod starts.
       if (path === null || this.#written.get(path) === millis || !pods.some((each) => each.qosClass === qosClass)) {
         continue;
       }

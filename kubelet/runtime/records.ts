@@ -1,9 +1,9 @@
-/** This module has the code shared by the runtimes that keep their own records of containers. */
+/** Helpers shared by the runtimes that keep their own container records. */
 
 import type { Platform, Random } from "../../platform/mod.ts";
 import type { ContainerConfig, RuntimeContainer, Sandbox } from "./types.ts";
 
-/** Returns an ID for a sandbox or a container: 64 hexadecimal digits, as containerd's. */
+/** Returns a random sandbox or container ID of 64 hex digits, as in containerd. */
 export function newId(random: Random): string {
   return random.bytes(32).toHex();
 }

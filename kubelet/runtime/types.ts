@@ -6,16 +6,16 @@ import type { HostMounts, RuntimeStats } from "./host_types.ts";
 
 export type { ContainerIsolation, HostPort, Resources, SandboxIsolation } from "../core/isolation_types.ts";
 
-/** A pod's place on the node: its address, its directory. */
+/** The configuration of a pod sandbox. */
 export interface SandboxConfig {
   readonly podUid: string;
   readonly namespace: string;
   readonly name: string;
   readonly attempt: number;
   readonly hostname: string;
-  /** Uses the node's address instead of one of its own. */
+  /** Whether the pod uses the node's address instead of its own. */
   readonly hostNetwork: boolean;
-  /** Absent: a pod that asks for nothing. A runtime that does not isolate passes over it. */
+  /** If absent, the defaults apply. Runtimes without isolation ignore it. */
   readonly isolation?: SandboxIsolation;
 }
 
@@ -26,44 +26,44 @@ export interface Sandbox extends ObservedSandbox {
 }
 
 export interface Mount {
-  /** "" when `image` says what is mounted. */
+  /** Empty for an image volume. */
   readonly hostPath: string;
-  /** The files of an image that is on the node, which nobody can change, or a directory of them. */
+  /** For an image volume: a local image and the directory in it to mount read-only. */
   readonly image?: { readonly reference: string; readonly subPath: string };
   readonly containerPath: string;
   readonly readOnly: boolean;
   /**
-   * `hostPath` lies where containers may write, and had no symbolic link on its way when it was worked out: one that is
-   * there now is an attempt to get out, and must not be followed (openat2's RESOLVE_NO_SYMLINKS).
+   * Rejects symlinks in `hostPath` (openat2's RESOLVE_NO_SYMLINKS). The path is container-writable and was already
+   * resolved, so a new symlink is an escape attempt.
    */
   readonly withoutLinks?: boolean;
-  /** A block device that the container may open. */
+  /** Whether this is a block device that the container may open. */
   readonly isDevice?: boolean;
-  /** Whether mounts made later on one side are seen on the other. Absent: `None`. */
+  /** The mount propagation mode. The default is `None`. */
   readonly propagation?: "None" | "HostToContainer" | "Bidirectional";
-  /** Read-only with all mounts below it. */
+  /** Whether submounts are read-only too. */
   readonly recursiveReadOnly?: boolean;
 }
 
 export interface ContainerConfig {
   readonly name: string;
   readonly attempt: number;
-  /** As in the pod's spec. */
+  /** The image reference as written in the pod's spec. */
   readonly image: string;
   /** Replaces the image's entrypoint when not empty. */
   readonly command: readonly string[];
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** "" for the image's. */
+  /** Empty selects the image's working directory. */
   readonly workingDir: string;
   readonly mounts: readonly Mount[];
   readonly stdin: boolean;
   readonly tty: boolean;
-  /** A runtime that isolates gets a mount there, and leaves its content to the kubelet. */
+  /** With an isolating runtime, the kubelet mounts a file at this path and reads it itself. */
   readonly terminationMessagePath: string;
-  /** How a simulated container ends by itself. */
+  /** The scripted exit of a simulated container. */
   readonly simulatedExit?: SimulatedExit | undefined;
-  /** Absent: a container that asks for nothing. A runtime that does not isolate passes over it. */
+  /** If absent, the defaults apply. Runtimes without isolation ignore it. */
   readonly isolation?: ContainerIsolation;
 }
 
@@ -72,7 +72,7 @@ export interface RuntimeContainer extends ObservedContainer {
   readonly podUid: string;
 }
 
-/** Where reading a container's log has come to. Opaque to readers; the start is {@linkcode logStart}. */
+/** A read position in a container's log, opaque to readers. */
 export interface LogCursor {
   /** The number of the rotated file, counted from 0. */
   readonly generation: number;
@@ -80,7 +80,7 @@ export interface LogCursor {
 }
 
 export interface LogChunk {
-  /** CRI log text: whole lines. Empty: nothing more now. */
+  /** Complete lines in CRI log format. Empty if no more data is available yet. */
   readonly bytes: Uint8Array;
   readonly cursor: LogCursor;
 }
@@ -98,13 +98,13 @@ export interface ExecOptions {
   readonly size?: TerminalSize;
 }
 
-/** A command running in a container. Whoever asked for it reads both streams to their end or cancels them. */
+/** A command running in a container. The caller must read both output streams to the end or cancel them. */
 export interface ExecSession {
   readonly stdin: WritableStream<Uint8Array> | null;
   readonly stdout: ReadableStream<Uint8Array>;
   readonly stderr: ReadableStream<Uint8Array>;
   readonly exitCode: Promise<number>;
-  /** Absent: its terminal keeps the size that it began with. */
+  /** Resizes the terminal. Absent if the runtime cannot. */
   resize?(size: TerminalSize): Promise<void>;
   kill(): void;
 }
@@ -117,7 +117,7 @@ export interface ContainerStorage {
   readonly logBytes: number;
 }
 
-/** Why the runtime would not. `kind` decides what the pod's status says. */
+/** The category of a runtime error, which determines the reason in the pod's status. */
 export type RuntimeErrorKind =
   | "notFound"
   | "imagePull"
@@ -141,9 +141,9 @@ export interface ImageInfo {
   readonly sizeBytes: number;
   /** The image's names, such as `docker.io/library/nginx:1.27` and `docker.io/library/nginx@sha256:...`. */
   readonly names?: readonly string[];
-  /** The runtime itself needs it: it is not garbage-collected. */
+  /** Whether the image is exempt from garbage collection. */
   readonly pinned?: boolean;
-  /** `USER` of the image: "" for root, `nginx`, `1000:1000`. Absent: the runtime has no images of its own. */
+  /** The image's `USER`, such as `nginx`, `1000:1000` or "" for root. Absent if the runtime has no real images. */
   readonly user?: string;
 }
 
@@ -151,75 +151,76 @@ export interface ImageInfo {
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;
-  /** A refresh token in the place of both. */
+  /** A refresh token, used instead of the username and password. */
   readonly identityToken?: string;
 }
 
 /**
- * A container runtime, in the shape of CRI. Every call but `exec`, `attach` and the reads is idempotent. Containers
- * outlive the kubelet: `start` finds those of an earlier one.
+ * A container runtime interface modelled on CRI. Calls other than `exec`, `attach` and reads are idempotent. Containers
+ * survive the kubelet, and `start` adopts those of an earlier one.
  */
 export interface ContainerRuntime {
-  /** As in container ids: `process`, `hollow`. */
+  /** The scheme of container IDs, such as `process` or `hollow`. */
   readonly name: string;
   readonly version: string;
-  /** Whether pods are reached over the network: false means that probes are not sent but assumed to succeed. */
+  /** Whether pods are reachable over the network. If not, probes are skipped and assumed to succeed. */
   readonly reachable: boolean;
   /**
-   * Whether a container has a file system, a network and limits of its own: then paths, users, ports and resources of the
-   * spec hold to the letter.
+   * Whether containers get their own file system, network and limits, so that the spec's paths, users, ports and
+   * resources are enforced.
    */
   readonly isolates: boolean;
-  /** Something of this pod changed: a container ended, say. Called in a turn of its own; set before `start`. */
+  /** Called asynchronously when a pod changes, such as when a container exits. Set it before `start`. */
   onChange: (podUid: string) => void;
-  /** Finds what an earlier kubelet left. */
+  /** Adopts the sandboxes and containers of an earlier kubelet. */
   start(): Promise<void>;
-  /** Lets go of everything without stopping containers. */
+  /** Releases the runtime's resources, leaving containers running. */
   stop(): Promise<void>;
 
   runPodSandbox(config: SandboxConfig): Promise<Sandbox>;
-  /** Containers must have been stopped. Frees the address. */
+  /** Stops a sandbox and frees its address. Its containers must already be stopped. */
   stopPodSandbox(id: string): Promise<void>;
-  /** Kills what still runs, removes the sandbox and all that belongs to it. */
+  /** Kills any remaining processes, and removes the sandbox with its containers. */
   removePodSandbox(id: string): Promise<void>;
   listPodSandboxes(podUid?: string): Promise<Sandbox[]>;
 
   createContainer(sandboxId: string, config: ContainerConfig): Promise<string>;
   startContainer(id: string): Promise<void>;
-  /** SIGTERM, then SIGKILL after `graceMs`. Resolves when the container has ended. A second call may shorten the first. */
+  /** Sends SIGTERM, then SIGKILL after `graceMs`, and waits for the exit. A second call may shorten the grace. */
   stopContainer(id: string, graceMs: number): Promise<void>;
   removeContainer(id: string): Promise<void>;
   listContainers(podUid?: string): Promise<RuntimeContainer[]>;
 
   exec(id: string, options: ExecOptions): Promise<ExecSession>;
-  /** The running container's stdin (null when its spec does not ask for one). */
+  /** Returns the running container's stdin, or null if its spec does not enable stdin. */
   attachStdin(id: string): WritableStream<Uint8Array> | null;
-  /** Absent: the terminal of a container has the size that it began with. */
+  /** Resizes a container's terminal. Absent if the runtime cannot. */
   resizeTerminal?(id: string, size: TerminalSize): Promise<void>;
-  /** Brings what the container has written so far into its log. */
+  /** Copies the container's pending output into its log. */
   flushLog(id: string): Promise<void>;
-  /** Removing the container waits for `read`, up to `limits.logHoldMs`. Absent: its last lines may go unread. */
+  /**
+   * Delays the container's removal until `read` resolves, up to `limits.logHoldMs`, so followers see the last lines.
+   */
   holdLog?(id: string, read: Promise<void>): void;
-  /** `cursor` null: from the start of the newest file. */
+  /** Reads a chunk of the log. A null `cursor` starts at the beginning of the newest file. */
   readLog(id: string, cursor: LogCursor | null): Promise<LogChunk>;
 
-  /** @param credentials tried one after the other, then none */
+  /** Pulls an image. @param credentials tried in order, before anonymous access */
   pullImage(image: string, credentials?: readonly RegistryCredentials[]): Promise<ImageInfo>;
-  /** Null when it is not on the node. */
+  /** Returns an image's details, or null if it is not on the node. */
   imageStatus(image: string): Promise<ImageInfo | null>;
-  /** Images that are on the node. */
   listImages(): Promise<ImageInfo[]>;
   /** Removes an image to free disk space. Rejects when anything on the machine still uses it. */
   removeImage(id: string): Promise<void>;
-  /** Gives a running container other limits, without a restart. */
+  /** Changes a running container's limits without restarting it. */
   updateResources(id: string, resources: Resources): Promise<void>;
-  /** A port of the pod as its own programs reach it, on its loopback interface too. Absent: by the pod's address. */
+  /** Connects to a port from inside the pod, including loopback. If absent, the pod's IP is dialled instead. */
   dialPort?(podUid: string, port: number): Promise<ByteConnection>;
-  /** As `updateResources`, for the bounds that a sandbox's containers share. Absent: they share none. */
+  /** Changes the pod-level limits. Absent if the runtime has none. */
   updateSandboxResources?(id: string, resources: Resources): Promise<void>;
-  /** Absent: volumes in memory are directories on the disk. */
+  /** Host mount operations. Without them, memory-backed volumes are plain directories on disk. */
   readonly mounts?: HostMounts;
-  /** Absent: it does not know what its containers use. */
+  /** Returns resource usage. Absent if the runtime does not measure it. */
   stats?(): Promise<RuntimeStats>;
   /** Measures the storage of a pod's containers. The method is absent if containers store nothing. */
   containerStorage?(podUid: string): Promise<ContainerStorage[]>;

@@ -19,7 +19,7 @@ export interface StreamDeps {
   readonly runtime: ContainerRuntime;
 }
 
-/** A Status as the error channel carries it. */
+/** The Status object that is sent on the error channel when a session ends. */
 type FinalStatus = Record<string, unknown>;
 
 const success: FinalStatus = { metadata: {}, status: "Success" };
@@ -48,7 +48,7 @@ function internalStatus(error: unknown): FinalStatus {
   };
 }
 
-/** The client's end of a session: messages in, frames out. */
+/** The client's side of an exec or attach session: it dispatches incoming messages and sends output. */
 class Peer {
   readonly closed: Promise<void>;
   readonly #link: StreamLink;
@@ -77,12 +77,12 @@ class Peer {
     };
   }
 
-  /** The terminal's size, which clients send first; undefined when it does not come soon. */
+  /** Waits briefly for the initial terminal size, which clients send first. Returns undefined on timeout. */
   size(): Promise<TerminalSize | undefined> {
     return raceTimeout(this.#timers, limits.terminalSizeWaitMs, this.#size.promise, () => undefined);
   }
 
-  /** From now on a terminal follows its window. One that has gone need not. */
+  /** Forwards later size changes to `resize`. Errors are ignored, because the terminal may have closed. */
   connectTerminal(resize: ((size: TerminalSize) => Promise<void>) | undefined): void {
     if (resize !== undefined) this.#onResize = (size) => void resize(size).catch(() => {});
   }
@@ -93,13 +93,13 @@ class Peer {
     this.#connected.resolve();
     if (stream === null) return;
     this.#stdin = stream.getWriter();
-    // The process may close its stdin whenever it likes.
+    // The process may close its stdin at any time.
     this.#stdin.closed.catch(() => {});
     for (const bytes of waiting) void this.#writeStdin(bytes);
     if (this.#stdinEnded) this.#endStdin();
   }
 
-  /** Waits while the client reads too slowly. */
+  /** Sends output in chunks, waiting if the client applies backpressure. */
   async send(channel: number, bytes: Uint8Array): Promise<void> {
     for (let at = 0; at < bytes.length && this.#open; at += limits.streamReadBytes) {
       await this.#link.send(concatBytes([Uint8Array.of(channel), bytes.subarray(at, at + limits.streamReadBytes)]));
@@ -127,7 +127,7 @@ class Peer {
       case channels.close:
         if (data[0] === channels.stdin) this.#endStdin();
         return;
-      default: // Clients do not send on the others.
+      default: // Clients do not send on the other channels.
     }
   }
 
@@ -138,11 +138,11 @@ class Peer {
       this.#size.resolve({ width, height });
       this.#onResize({ width, height });
     } catch {
-      // Not a size: ignored, as unknown channels are.
+      // Malformed size messages are ignored, like unknown channels.
     }
   }
 
-  /** Resolves when the process has taken it: what carries the session waits, where it can. */
+  /** Resolves once the process has accepted the bytes, so that the transport can apply backpressure. */
   async #writeStdin(bytes: Uint8Array): Promise<void> {
     this.#waitingBytes += bytes.length;
     if (this.#waitingBytes > limits.maxStdinBufferedBytes) return await this.#link.close(1009, "stdin is not read");
@@ -154,7 +154,7 @@ class Peer {
       await this.#stdin.write(bytes);
       this.#waitingBytes -= bytes.length;
     } catch {
-      // The process has closed its stdin or ended; what it did not read is lost, as with a pipe.
+      // The process closed its stdin or exited. Unread input is dropped, as with a pipe.
       this.#waitingBytes = 0;
     }
   }
@@ -170,7 +170,7 @@ function isDimension(value: unknown): value is number {
   return typeof value === "number" && Number.isInteger(value) && value > 0 && value < 65_536;
 }
 
-/** Runs a command for the client and tells it how that ended. Never rejects. */
+/** Serves an exec session, and sends the command's exit status to the client. Never rejects. */
 export async function serveExec(
   link: StreamLink,
   id: string,
@@ -189,7 +189,7 @@ export async function serveExec(
   }
   peer.connectStdin(session.stdin);
   peer.connectTerminal(session.resize?.bind(session));
-  // A client that went away takes its command with it.
+  // Kill the command when the client disconnects.
   void peer.closed.then(() => session.kill());
   try {
     await Promise.all([
@@ -203,7 +203,7 @@ export async function serveExec(
   }
 }
 
-/** Shows the client what a container writes from now on, and gives the container what the client types. */
+/** Serves an attach session: streams the container's new output to the client, and the client's input to it. */
 export async function serveAttach(
   link: StreamLink,
   id: string,

@@ -5,19 +5,19 @@ import { type LogLine, parseLogLine } from "../core/cri_log.ts";
 import * as limits from "../limits.ts";
 import { type ContainerRuntime, type LogCursor, RuntimeError } from "../runtime/types.ts";
 
-/** PodLogOptions, as the query of containerLogs carries them. */
+/** The PodLogOptions from the query of a containerLogs request. */
 export interface LogOptions {
   readonly follow: boolean;
-  /** -1: all. */
+  /** -1 means all lines. */
   readonly tailLines: number;
   readonly timestamps: boolean;
-  /** Lines before this are left out; milliseconds since the epoch. */
+  /** Lines older than this time, in milliseconds since the epoch, are skipped. */
   readonly sinceMs: number;
-  /** Infinity: all. */
+  /** Infinity means no limit. */
   readonly limitBytes: number;
 }
 
-/** Null for a value that is not a number or time. */
+/** Parses the log options. Returns null if a number or time is invalid. */
 export function parseLogOptions(query: URLSearchParams, now: number): LogOptions | null {
   const whole = (name: string, absent: number) => {
     const text = query.get(name);
@@ -44,7 +44,7 @@ export function isTrue(text: string | null): boolean {
 
 const lineFeed = 10;
 
-/** The container's log lines as they come; ends when the container has, or at once without `follow`. */
+/** Yields batches of log lines. With `follow` it continues until the container exits. */
 export async function* logLines(
   runtime: ContainerRuntime,
   id: string,
@@ -58,7 +58,7 @@ export async function* logLines(
 ): AsyncGenerator<LogLine[]> {
   let cursor = options.from;
   while (!options.signal.aborted) {
-    // Asked before reading: what a container wrote until its end is in the log by then.
+    // Check the state before reading, so that the final read includes all of an exited container's output.
     const running = options.follow &&
       (await runtime.listContainers()).some((each) => each.id === id && each.state !== "exited");
     await runtime.flushLog(id);
@@ -86,7 +86,7 @@ function splitLines(bytes: Uint8Array): LogLine[] {
   return lines;
 }
 
-/** Where the log ends now. @param visit gets all lines before that */
+/** Reads to the current end of the log and returns that position. @param visit receives each batch of lines */
 export async function logEnd(
   runtime: ContainerRuntime,
   id: string,
@@ -101,7 +101,7 @@ export async function logEnd(
   return chunk.cursor;
 }
 
-/** The body of `GET /containerLogs`: what the container wrote, chosen and dated as asked. */
+/** Returns the body of `GET /containerLogs`, filtered and timestamped according to `options`. */
 export function logBody(
   runtime: ContainerRuntime,
   id: string,
@@ -109,7 +109,7 @@ export function logBody(
   deps: { readonly timers: Timers; readonly onEnd: () => void },
 ): ReadableStream<Uint8Array> {
   const abort = new AbortController();
-  const chunks = chosen(runtime, id, options, abort.signal, deps.timers);
+  const chunks = filteredLog(runtime, id, options, abort.signal, deps.timers);
   const read = Promise.withResolvers<void>();
   if (options.follow) runtime.holdLog?.(id, read.promise);
   let ended = false;
@@ -129,7 +129,7 @@ export function logBody(
         controller.close();
       } catch (error) {
         end();
-        // A removed container ends its log; anything else breaks the stream, so that the reader does not take it as whole.
+        // A removed container ends the log normally. Other errors abort the stream, so the client sees the truncation.
         if (isGone(error)) controller.close();
         else controller.error(error);
       }
@@ -138,12 +138,12 @@ export function logBody(
   }, { highWaterMark: 0 });
 }
 
-/** The container, or under a read of it the log's file, has been removed. */
+/** Returns whether the error means that the container or its log file was removed. */
 function isGone(error: unknown): boolean {
   return (error instanceof RuntimeError || error instanceof DiskError) && error.kind === "notFound";
 }
 
-async function* chosen(
+async function* filteredLog(
   runtime: ContainerRuntime,
   id: string,
   options: LogOptions,
@@ -151,13 +151,13 @@ async function* chosen(
   timers: Timers,
 ): AsyncGenerator<Uint8Array> {
   let left = options.limitBytes;
-  let goesOn = false;
+  let isContinuation = false;
   function render(lines: readonly LogLine[]): Uint8Array {
     const parts: Uint8Array[] = [];
     for (const line of lines) {
       if (left <= 0) break;
-      const text = options.timestamps && !goesOn ? concatBytes([utf8(`${line.time} `), line.text]) : line.text;
-      goesOn = line.text.at(-1) !== lineFeed;
+      const text = options.timestamps && !isContinuation ? concatBytes([utf8(`${line.time} `), line.text]) : line.text;
+      isContinuation = line.text.at(-1) !== lineFeed;
       parts.push(text.subarray(0, Math.min(text.length, left)));
       left -= text.length;
     }

@@ -5,7 +5,7 @@ import { type SpdyCarrier, SpdyConnection, type SpdyStream } from "../../platfor
 import type { ServerWebSocket } from "../../platform/websocket/mod.ts";
 import * as limits from "../limits.ts";
 
-/** Over SPDY; in a WebSocket under this name (KEP-4006). */
+/** The port-forward protocol over SPDY, and its name when tunnelled through a WebSocket (KEP-4006). */
 export const portForwardProtocol = "portforward.k8s.io";
 export const tunnelProtocol = "SPDY/3.1+portforward.k8s.io";
 
@@ -17,14 +17,14 @@ export interface ForwardTarget {
   dial(port: number): Promise<ByteConnection>;
 }
 
-/** One end of a forwarded connection: the client's. */
+/** The client's side of a forwarded connection. */
 interface ClientStream {
   read(): Promise<Uint8Array | null>;
   write(bytes: Uint8Array): Promise<void>;
   end(): Promise<void>;
 }
 
-/** Passes bytes on between the client and a port of the pod. @returns what went wrong, in words; "" for nothing */
+/** Copies data in both directions between the client and a pod's port. @returns an error message, or "" */
 async function forward(target: ForwardTarget, port: number, clientStream: ClientStream): Promise<string> {
   let connection: ByteConnection;
   try {
@@ -40,7 +40,7 @@ async function forward(target: ForwardTarget, port: number, clientStream: Client
       await clientStream.write(buffer.slice(0, n));
     }
   } catch {
-    // A reset by the pod ends the connection as its end does.
+    // A reset from the pod is treated as EOF.
   }
   await clientStream.end();
   connection.close();
@@ -55,7 +55,7 @@ async function copyToPod(clientStream: ClientStream, connection: ByteConnection)
     }
     await connection.closeWrite();
   } catch {
-    // The pod has hung up; the other direction sees that.
+    // The pod closed the connection, which the other copy direction also detects.
   }
 }
 
@@ -63,14 +63,14 @@ function reasonOf(error: unknown): string {
   return /refused/i.test(String(error)) ? "connection refused" : errorMessage(error);
 }
 
-/** For each connection the client opens a stream for errors and one for data, of one `requestid`. */
+/** Serves port forwarding over SPDY. Each connection is an error stream and a data stream with the same `requestid`. */
 export async function forwardOverSpdy(carrier: SpdyCarrier, target: ForwardTarget): Promise<void> {
   const waiting = new Map<string, { error?: SpdyStream; data?: SpdyStream }>();
   const connection = new SpdyConnection(carrier, (stream) => {
     const port = portOf(stream.headers.get("port"));
     const type = stream.headers.get("streamtype");
     if (port === null || (type !== "error" && type !== "data")) return false;
-    // Clients without ids open the error stream right before the data stream.
+    // Clients that send no request ID open the error stream immediately before the data stream.
     const id = stream.headers.get("requestid") ?? String(type === "error" ? stream.id : stream.id - 2);
     const pair = waiting.get(id) ?? {};
     if (pair[type] !== undefined) return false;
@@ -99,7 +99,7 @@ function portOf(text: string | null | undefined): number | null {
   return text !== null && text !== undefined && /^\d{1,5}$/.test(text) && port > 0 && port < 65_536 ? port : null;
 }
 
-/** Null for a list that is empty, too long, or holds no port. */
+/** Parses comma-separated port lists. Returns null if there are none, too many, or an invalid one. */
 export function portsOf(texts: readonly string[]): number[] | null {
   const ports = texts.flatMap((text) => text.split(",")).map(portOf);
   if (ports.length === 0 || ports.length > limits.maxForwardedPorts) return null;
@@ -107,8 +107,8 @@ export function portsOf(texts: readonly string[]): number[] | null {
 }
 
 /**
- * The older way: one connection to each of the ports that the URL names, data on channel 2i, errors on 2i + 1, each
- * begun by the port in two bytes.
+ * Serves the legacy WebSocket protocol, with one connection per port in the URL. Port i uses channel 2i for data and 2i
+ * + 1 for errors, and each channel starts with the two-byte port number.
  * @see kubernetes pkg/kubelet/cri/streaming/portforward/websocket.go
  */
 export async function forwardOverChannels(
@@ -129,7 +129,7 @@ export async function forwardOverChannels(
     const problem = await forward(target, port, {
       read: () => inboxes[i]?.read() ?? Promise.resolve(null),
       write: (data) => send(2 * i, data),
-      // The client is not waited for: it may read to the end before it says a word.
+      // End the input too, because the client may wait for EOF without ever sending anything.
       end: async () => inboxes[i]?.end(),
     });
     if (problem !== "") await send(2 * i + 1, utf8(problem));
@@ -152,7 +152,7 @@ function decodeBase64(text: Uint8Array): Uint8Array {
   }
 }
 
-/** One message at a time: whoever puts the next waits until the last has been read. */
+/** A channel with a capacity of one message: `put` waits until the previous message has been read. */
 class Inbox {
   #data: Uint8Array | null = null;
   #ended = false;

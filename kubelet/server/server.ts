@@ -16,7 +16,7 @@ import { serveAttach, serveExec, type StreamOptions } from "./exec.ts";
 import { isTrue, logBody, parseLogOptions } from "./logs.ts";
 import { openPortForward, openSession } from "./sessions.ts";
 
-/** Where the handler finds pods; one server may serve many hollow nodes. */
+/** The pod lookup of the request handler. One server may serve many hollow nodes. */
 export interface PodView {
   find(namespace: string, name: string): { pod: Readonly<Pod>; runtime: ContainerRuntime } | undefined;
   list(): readonly Readonly<Pod>[];
@@ -25,20 +25,20 @@ export interface PodView {
 export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "metrics"> {
   /** The node that {@linkcode auth} authorizes requests for metrics against; "" stands for all nodes. */
   readonly nodeName: string;
-  /** Says who beside the allowed peers may read metrics. */
+  /** Authorizes metrics requests from clients other than the allowed peers. */
   readonly auth: DelegatedAuth;
-  /** Reaches pods, for port-forward. */
+  /** Dials pods for port forwarding. */
   readonly streams: Streams;
   readonly view: PodView;
-  /** Null: nobody knows what the containers use. */
+  /** Null if container usage is unavailable. */
   readonly usage: Usage | null;
-  /** Common names of client certificates that may ask for more than /healthz. */
+  /** The common names of the client certificates that have full access. */
   readonly allowedPeers: readonly string[];
   readonly machineHandler?: HttpHandler | undefined;
 }
 
-/** The sub-resource of nodes that whoever reads a path must be allowed to get. */
-const readable: Readonly<Record<string, "metrics" | "stats">> = {
+/** The node subresource on which each path requires the `get` permission. */
+const subresourceByPath: Readonly<Record<string, "metrics" | "stats">> = {
   "/metrics": "metrics",
   "/metrics/cadvisor": "metrics",
   "/metrics/node": "metrics",
@@ -47,8 +47,8 @@ const readable: Readonly<Record<string, "metrics" | "stats">> = {
 };
 
 /**
- * The kubelet's API: health for everyone, metrics and usage for whoever may `get` `nodes/metrics` and `nodes/stats`, all else
- * for the apiserver alone, which asks on behalf of those who may.
+ * Creates the kubelet's API handler. Health checks are public, and metrics and stats need `get` on `nodes/metrics` or
+ * `nodes/stats`. Everything else is restricted to the API server, which authorizes its own clients.
  */
 export function createKubeletHandler(deps: KubeletServerDeps): HttpHandler {
   const sessions = { open: 0 };
@@ -57,7 +57,7 @@ export function createKubeletHandler(deps: KubeletServerDeps): HttpHandler {
     const url = new URL(request.url);
     if (url.pathname === "/healthz") return plain(200, "ok");
     if (url.pathname.startsWith("/machine/") && deps.machineHandler) return await deps.machineHandler(request, context);
-    const subresource = Object.hasOwn(readable, url.pathname) ? readable[url.pathname] : undefined;
+    const subresource = Object.hasOwn(subresourceByPath, url.pathname) ? subresourceByPath[url.pathname] : undefined;
     if (subresource !== undefined) {
       if (isAllowedPeer(context)) return await measured(url.pathname, deps);
       const attributes = { verb: "get", resource: "nodes", subresource, name: deps.nodeName };
@@ -100,7 +100,7 @@ async function measured(path: string, { metrics, usage }: KubeletServerDeps): Pr
   }
 }
 
-/** "" for a segment that is not valid percent-encoding: no pod is called so. */
+/** Decodes a path segment. Invalid percent-encoding gives "", which matches no pod. */
 function decodeSegment(segment: string): string {
   try {
     return decodeURIComponent(segment);
@@ -199,7 +199,7 @@ async function stream(
   if (running === undefined) return plain(404, `container not found ("${target.container}")`);
   if (sessions.open >= limits.maxSessions) return plain(429, "too many open logs and sessions");
   const { searchParams: query } = url;
-  // The second names are what an apiserver of the previous release sends.
+  // The fallback names are sent by API servers of the previous release.
   const options: StreamOptions = {
     stdin: isTrue(query.get("input") ?? query.get("stdin")),
     stdout: isTrue(query.get("output") ?? query.get("stdout")),

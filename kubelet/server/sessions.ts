@@ -14,36 +14,36 @@ import { openSpdyLink, remoteCommandProtocols, webSocketCarrier } from "./spdy_l
 import type { StreamOptions } from "./exec.ts";
 import { channelLink, channelProtocols, channels, type StreamLink, webSocketLink } from "./stream_link.ts";
 
-/** A session's way to its client, and the answer that opens it; null: the client did not open its streams. */
+/** The upgrade response and the session's link, which resolves to null if the client never opens its streams. */
 export interface Opened {
   readonly response: Response;
   readonly link: Promise<StreamLink | null>;
 }
 
-/** Refused, and why: the client's protocols are not spoken here. */
+/** A failed protocol negotiation, with the error message. */
 export interface Refused {
   readonly refusal: string;
 }
 
 /** The protocol that a request asks to be upgraded to. */
-type Asked = "websocket" | "spdy" | null;
+type UpgradeProtocol = "websocket" | "spdy" | null;
 
-function askedFor(request: Request): Asked {
+function requestedUpgrade(request: Request): UpgradeProtocol {
   const upgrade = (request.headers.get("upgrade") ?? "").toLowerCase();
   if (upgrade === "websocket") return "websocket";
   return upgrade === "spdy/3.1" ? "spdy" : null;
 }
 
-function listed(request: Request, header: string): string[] {
+function headerValues(request: Request, header: string): string[] {
   return (request.headers.get(header) ?? "").split(",").map((it) => it.trim()).filter((it) => it !== "");
 }
 
-/** The first of the client's protocols that is spoken here. */
+/** Returns the first offered protocol that the server supports. */
 function choose(offered: readonly string[], known: readonly string[]): string | undefined {
   return offered.find((each) => known.includes(each));
 }
 
-function noneIn(offered: readonly string[], known: readonly string[]): Refused {
+function negotiationFailure(offered: readonly string[], known: readonly string[]): Refused {
   return {
     refusal: `unable to negotiate protocol: client supports [${offered.join(" ")}], server accepts [${
       known.join(" ")
@@ -55,38 +55,38 @@ function spdyAnswer(protocol: string): Headers {
   return new Headers({ upgrade: "SPDY/3.1", connection: "Upgrade", "x-stream-protocol-version": protocol });
 }
 
-/** Opens an exec or attach session by whatever protocol the client prefers. */
+/** Opens an exec or attach session, using the client's preferred protocol. */
 export function openSession(
   request: Request,
   context: RequestContext,
   options: StreamOptions,
   timers: Timers,
 ): Opened | Refused {
-  const asked = askedFor(request);
+  const asked = requestedUpgrade(request);
   const { upgradeBytes } = context;
   if (asked === "websocket") {
-    const offered = listed(request, "sec-websocket-protocol");
+    const offered = headerValues(request, "sec-websocket-protocol");
     const known = channelProtocols.map(({ name }) => name);
     const name = offered.length === 0 ? "" : choose(offered, known);
     const protocol = channelProtocols.find((each) => each.name === name);
-    if (protocol === undefined) return noneIn(offered, known);
+    if (protocol === undefined) return negotiationFailure(offered, known);
     if (upgradeBytes !== undefined) {
       const { response, connection } = upgradeBytes(acceptHeaders(request.headers, protocol.name));
       const link = webSocketLink(new ServerWebSocket(connection), protocol);
-      // As upstream: an empty message on the lowest channel that is written says that the streams stand.
+      // As upstream, an empty message on the lowest output channel signals that the streams are ready.
       void link.send(
         Uint8Array.of(options.stdout ? channels.stdout : options.stderr ? channels.stderr : channels.error),
       );
       return { response, link: Promise.resolve(link) };
     }
-    if (protocol.base64 || protocol.textStatus) return noneIn(offered, known.slice(0, 2));
+    if (protocol.base64 || protocol.textStatus) return negotiationFailure(offered, known.slice(0, 2));
     const { response, channel } = context.upgradeWebSocket(request, protocol.name);
     return { response, link: Promise.resolve(channelLink(channel, timers)) };
   }
   if (asked === "spdy" && upgradeBytes !== undefined) {
-    const offered = listed(request, "x-stream-protocol-version");
+    const offered = headerValues(request, "x-stream-protocol-version");
     const protocol = offered.length === 0 ? "channel.k8s.io" : choose(offered, remoteCommandProtocols);
-    if (protocol === undefined) return noneIn(offered, remoteCommandProtocols);
+    if (protocol === undefined) return negotiationFailure(offered, remoteCommandProtocols);
     const { response, connection } = upgradeBytes(spdyAnswer(protocol));
     return { response, link: openSpdyLink(bytesCarrier(connection, streamReadBytes), protocol, options, timers) };
   }
@@ -95,33 +95,35 @@ export function openSession(
 
 const forwardChannels = ["v4.channel.k8s.io", "v4.base64.channel.k8s.io", "portforward.k8s.io"];
 
-/** Begins to forward ports. `done` resolves when the client has gone. */
+/** Starts port forwarding. `done` resolves when the client disconnects. */
 export function openPortForward(
   request: Request,
   context: RequestContext,
   target: ForwardTarget,
 ): { readonly response: Response; readonly done: Promise<void> } | Refused {
-  const asked = askedFor(request);
+  const asked = requestedUpgrade(request);
   const { upgradeBytes } = context;
   if (upgradeBytes === undefined || asked === null) {
     return { refusal: "an upgrade to a WebSocket or to SPDY/3.1 is needed" };
   }
   if (asked === "spdy") {
-    const offered = listed(request, "x-stream-protocol-version");
-    if (offered.length > 0 && !offered.includes(portForwardProtocol)) return noneIn(offered, [portForwardProtocol]);
+    const offered = headerValues(request, "x-stream-protocol-version");
+    if (offered.length > 0 && !offered.includes(portForwardProtocol)) {
+      return negotiationFailure(offered, [portForwardProtocol]);
+    }
     const { response, connection } = upgradeBytes(spdyAnswer(portForwardProtocol));
     return { response, done: forwardOverSpdy(bytesCarrier(connection, streamReadBytes), target) };
   }
-  const offered = listed(request, "sec-websocket-protocol");
+  const offered = headerValues(request, "sec-websocket-protocol");
   const known = [tunnelProtocol, ...forwardChannels];
   const protocol = offered.length === 0 ? "" : choose(offered, known);
-  if (protocol === undefined) return noneIn(offered, known);
+  if (protocol === undefined) return negotiationFailure(offered, known);
   if (protocol === tunnelProtocol) {
     const { response, connection } = upgradeBytes(acceptHeaders(request.headers, protocol));
     return { response, done: forwardOverSpdy(webSocketCarrier(new ServerWebSocket(connection)), target) };
   }
   const query = new URL(request.url).searchParams;
-  // `ports` is what an apiserver of the previous release sends.
+  // API servers of the previous release send `ports`.
   const ports = portsOf(query.getAll(query.has("port") ? "port" : "ports"));
   if (ports === null) return { refusal: 'query parameter "port" is required' };
   const { response, connection } = upgradeBytes(acceptHeaders(request.headers, protocol));

@@ -7,7 +7,7 @@ import * as limits from "../limits.ts";
 import type { StreamOptions } from "./exec.ts";
 import { channels, type StreamLink, withTextStatus } from "./stream_link.ts";
 
-/** Newest first. Resizing came with v3, the Status as JSON with v4. */
+/** The SPDY remote command protocols, newest first. v3 added resizing, and v4 the JSON Status. */
 export const remoteCommandProtocols = [
   "v4.channel.k8s.io",
   "v3.channel.k8s.io",
@@ -15,7 +15,7 @@ export const remoteCommandProtocols = [
   "channel.k8s.io",
 ] as const;
 
-/** SPDY in the binary messages of a WebSocket (KEP-4006). */
+/** Tunnels SPDY through the binary messages of a WebSocket (KEP-4006). */
 export function webSocketCarrier(socket: ServerWebSocket): SpdyCarrier {
   return {
     async read() {
@@ -37,7 +37,7 @@ const byType: Readonly<Record<string, number>> = {
   resize: channels.resize,
 };
 
-/** An exec or attach session over SPDY: a stream for each channel, which the client opens first. */
+/** An exec or attach session over SPDY, in which the client opens one stream per channel. */
 class SpdyLink implements StreamLink {
   onMessage: StreamLink["onMessage"] = () => {};
   onClose: StreamLink["onClose"] = () => {};
@@ -64,13 +64,13 @@ class SpdyLink implements StreamLink {
     if (wanted !== null) await this.#streams.get(wanted[0] ?? channels.close)?.write(wanted.subarray(1));
   }
 
-  /** Ends every stream, and the connection when the client has, or takes too long to. */
+  /** Ends every stream, and closes the connection if the client has not done so within the linger time. */
   async close(): Promise<void> {
     for (const stream of this.#streams.values()) await stream.end();
     this.#timers.schedule(limits.streamLingerMs, () => this.connection.close());
   }
 
-  /** Passes on what comes, once everybody listens. */
+  /** Starts delivering incoming messages. Call it after the handlers are set. */
   start(): void {
     for (const [channel, stream] of this.#streams) void this.#read(channel, stream);
   }
@@ -78,7 +78,7 @@ class SpdyLink implements StreamLink {
   async #read(channel: number, stream: SpdyStream): Promise<void> {
     if (channel !== channels.stdin && channel !== channels.resize) return;
     for (let data = await stream.read(); data !== null; data = await stream.read()) {
-      // A terminal's sizes follow each other as lines.
+      // Terminal sizes are newline-delimited.
       const parts = channel === channels.resize
         ? fromUtf8(data).split("\n").filter((it) => it !== "").map(utf8)
         : [data];
@@ -90,8 +90,8 @@ class SpdyLink implements StreamLink {
   #accept(stream: SpdyStream): boolean {
     const channel = byType[stream.headers.get("streamtype") ?? ""];
     if (channel === undefined || this.#streams.has(channel)) return false;
-    // Kubernetes only counts the streams. So a client-go program works there that asks for a terminal in its URL but not in
-    // its StreamOptions, and then opens stderr in place of resize.
+    // Accept stderr in place of resize. Upstream only counts streams, so client-go programs that set tty in the URL but
+    // not in StreamOptions work there.
     const standsIn = channel === channels.stderr && this.#expected.has(channels.resize);
     if (!this.#expected.has(channel) && !standsIn) return false;
     this.#streams.set(channel, stream);
@@ -111,7 +111,7 @@ function expectedChannels(protocol: string, options: StreamOptions): ReadonlySet
   return expected;
 }
 
-/** Null when the client does not open its streams in time, or goes. */
+/** Waits for the client to open its streams. Returns null if it times out or disconnects. */
 export async function openSpdyLink(
   carrier: SpdyCarrier,
   protocol: string,

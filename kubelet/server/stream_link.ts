@@ -3,21 +3,21 @@ import type { Timers, WebSocketChannel } from "../../platform/mod.ts";
 import { opcodes, type ServerWebSocket } from "../../platform/websocket/mod.ts";
 import * as limits from "../limits.ts";
 
-/** Channels of v5.channel.k8s.io (KEP-4006): the first byte of every message. */
+/** The channel numbers of v5.channel.k8s.io (KEP-4006), which are the first byte of each message. */
 export const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const;
 
-/** An exec or attach session's way to its client, whatever is spoken there: messages of v5.channel.k8s.io. */
+/** The transport of an exec or attach session. It presents every protocol as v5.channel.k8s.io messages. */
 export interface StreamLink {
   /** Receives a message. The link waits for the returned promise before it takes the next. */
   onMessage: (message: Uint8Array) => Promise<void> | void;
   onClose: () => void;
-  /** Resolves when the buffer can take more; drops what comes after the end. */
+  /** Sends a message, and resolves when the buffer has room again. Messages after the close are dropped. */
   send(message: Uint8Array): Promise<void>;
-  /** After the last message. @param code of RFC 6455 */
+  /** Closes the link after the last message. @param code an RFC 6455 close code */
   close(code: number, reason?: string): Promise<void>;
 }
 
-/** Over the web's own WebSocket, which cannot hold its client back. */
+/** Creates a link over a standard WebSocket, which cannot apply backpressure to the client. */
 export function channelLink(channel: WebSocketChannel, timers: Timers): StreamLink {
   let open = true;
   const link: StreamLink = {
@@ -41,11 +41,11 @@ export function channelLink(channel: WebSocketChannel, timers: Timers): StreamLi
 export interface ChannelProtocol {
   readonly name: string;
   readonly base64: boolean;
-  /** Before v4 the last word is a text, and there is none for success. */
+  /** Whether the final status is plain text and omitted on success, as before v4. */
   readonly textStatus: boolean;
 }
 
-/** Newest first; a client that names none speaks the oldest. @see kubernetes pkg/kubelet/cri/streaming/remotecommand */
+/** The WebSocket protocols, newest first. "" is the default. @see kubernetes pkg/kubelet/cri/streaming/remotecommand */
 export const channelProtocols: readonly ChannelProtocol[] = [
   { name: "v5.channel.k8s.io", base64: false, textStatus: false },
   { name: "v4.channel.k8s.io", base64: false, textStatus: false },
@@ -55,7 +55,7 @@ export const channelProtocols: readonly ChannelProtocol[] = [
   { name: "", base64: false, textStatus: true },
 ];
 
-/** Over a WebSocket that is read message by message. Nothing is read before the turn after this one. */
+/** Creates a link over a pull-based WebSocket. Reading starts in a microtask, so the caller can set handlers first. */
 export function webSocketLink(socket: ServerWebSocket, protocol: ChannelProtocol): StreamLink {
   const link: StreamLink = {
     onMessage: () => {},
@@ -77,10 +77,11 @@ export function webSocketLink(socket: ServerWebSocket, protocol: ChannelProtocol
   return link;
 }
 
-/** A final Status as old clients read it; null where there is nothing to say. */
+/** Converts a final Status message to the pre-v4 text form. Returns null for success, which is not sent. */
 export function withTextStatus(message: Uint8Array): Uint8Array | null {
   if (message[0] !== channels.error || message.length === 1) return message;
-  const status = JSON.parse(fromUtf8(message.subarray(1))) as { status?: string; message?: string }; // our own
+  // Produced by this server.
+  const status = JSON.parse(fromUtf8(message.subarray(1))) as { status?: string; message?: string };
   if (status.status === "Success") return null;
   return concatBytes([Uint8Array.of(channels.error), utf8(status.message ?? "")]);
 }
@@ -89,7 +90,7 @@ function toBase64(message: Uint8Array): string {
   return `${message[0] ?? 0}${message.subarray(1).toBase64()}`;
 }
 
-/** Null for what is not base64 after the channel's digit. */
+/** Decodes a channel digit followed by base64 data. Returns null if it is invalid. */
 function fromBase64(text: Uint8Array): Uint8Array | null {
   try {
     return concatBytes([Uint8Array.of((text[0] ?? 48) - 48), Uint8Array.fromBase64(fromUtf8(text.subarray(1)))]);

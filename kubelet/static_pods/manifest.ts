@@ -10,21 +10,21 @@ import { formatMicroTime } from "../../api/time.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
 
-/** Why a file is no static pod, in words for its author. */
+/** An invalid static pod manifest. The message is user-facing. */
 export class ManifestError extends Error {
   override readonly name = "ManifestError";
 }
 
 export interface ManifestSource {
-  /** Absolute. */
+  /** The manifest's absolute path. */
   readonly path: string;
   readonly nodeName: string;
   readonly now: number;
 }
 
 /**
- * The pod that a manifest describes, as its node runs it: `NAME-NODE`, on this node, with a uid made of its content. JSON
- * or YAML, in UTF-8 or UTF-16.
+ * Parses a JSON or YAML manifest, in UTF-8 or UTF-16, into a static pod. The pod is named `NAME-NODE`, is bound to this
+ * node, and has a UID derived from its content.
  * @throws {ManifestError}
  * @see applyDefaults and tryDecodeSinglePod of kubernetes/pkg/kubelet/config
  */
@@ -34,7 +34,7 @@ export function staticPodOf(bytes: Uint8Array, { path, nodeName, now }: Manifest
   if ((pod.metadata?.name ?? "") === "") throw new ManifestError("invalid pod: name is needed for the pod");
   const { metadata = {}, spec = { containers: [] } } = pod;
   const uid = metadata.uid || contentHash(`${sortedJson(pod)}host:${nodeName}file:${path}`);
-  const lasting = { operator: "Exists", effect: "NoExecute" };
+  const tolerateNoExecute = { operator: "Exists", effect: "NoExecute" };
   const made: Pod & KubeObject = {
     apiVersion: "v1",
     kind: "Pod",
@@ -53,8 +53,11 @@ export function staticPodOf(bytes: Uint8Array, { path, nodeName, now }: Manifest
     spec: {
       ...spec,
       nodeName,
-      // Trouble with the node is no reason for it to leave: nobody would bring it back.
-      tolerations: [...(spec.tolerations ?? []).filter((each) => sortedJson(each) !== sortedJson(lasting)), lasting],
+      // Tolerate all NoExecute taints, because no controller would recreate an evicted static pod.
+      tolerations: [
+        ...(spec.tolerations ?? []).filter((each) => sortedJson(each) !== sortedJson(tolerateNoExecute)),
+        tolerateNoExecute,
+      ],
     },
     status: { phase: "Pending" },
   };
@@ -73,7 +76,7 @@ function decodePod(bytes: Uint8Array): Pod & KubeObject {
     if (kind === undefined || kind === "") throw new ManifestError("Object 'Kind' is missing");
     if (dig(value, "apiVersion") === undefined) throw new ManifestError("Object 'apiVersion' is missing");
     if (kind !== "Pod") throw new ManifestError(`invalid pod: it is a ${kind}`);
-    // Unknown fields are passed over, as upstream does: a manifest may be older or newer than its kubelet.
+    // Unknown fields are ignored, as upstream, because a manifest may be older or newer than the kubelet.
     return decodeValue<Pod & KubeObject>(value, "io.k8s.api.core.v1.Pod", { fieldValidation: "Ignore" }).object;
   } catch (error) {
     const why = errorMessage(error);
@@ -81,7 +84,7 @@ function decodePod(bytes: Uint8Array): Pod & KubeObject {
   }
 }
 
-/** YAML in braces is no JSON when its author left quotes out. */
+/** Parses JSON, falling back to YAML, since flow-style YAML also starts with a brace. */
 function parseJsonOrYaml(text: string): { readonly value: unknown } {
   try {
     return parseJson(text);
@@ -91,8 +94,7 @@ function parseJsonOrYaml(text: string): { readonly value: unknown } {
 }
 
 /**
- * Decodes a manifest. UTF-16 is told by its byte order mark, or by a zero byte in its first character, which is ASCII
- * in every manifest.
+ * Decodes a manifest. UTF-16 is detected by its BOM, or by a zero byte in the first character, which is always ASCII.
  */
 function textOf(bytes: Uint8Array): string {
   const [first = 0, second = 0] = bytes;
@@ -106,14 +108,14 @@ function textOf(bytes: Uint8Array): string {
 const fnvPrime = (1n << 88n) + 0x13bn;
 const fnvBasis = 0x6c62272e07bb014262b821756295c58dn;
 
-/** FNV-1a of 128 bits, in hexadecimal. */
+/** Returns the 128-bit FNV-1a hash in hexadecimal. */
 function contentHash(text: string): string {
   let hash = fnvBasis;
   for (const byte of utf8(text)) hash = BigInt.asUintN(128, (hash ^ BigInt(byte)) * fnvPrime);
   return hash.toString(16).padStart(32, "0");
 }
 
-/** Where two static pods have one name, the later file's is left out. */
+/** Rejects pods whose namespace and name are already used by an earlier file. */
 export function withoutDuplicates<T extends { readonly pod: Readonly<Pod>; readonly path: string }>(
   found: readonly T[],
 ): { readonly pods: T[]; readonly refused: { readonly path: string; readonly reason: string }[] } {

@@ -7,15 +7,15 @@ import * as limits from "../limits.ts";
 type PodObject = Pod & KubeObject;
 
 export interface ManifestsConfig {
-  /** Absolute. Made when it is missing. */
+  /** The absolute path of the manifest directory, which is created if missing. */
   readonly directory: string;
   readonly nodeName: string;
 }
 
 export interface ManifestsDeps extends Pick<Platform, "disk" | "clock" | "timers" | "log"> {
-  /** All pods that the files describe now. */
+  /** Called with the complete current set of static pods. */
   readonly onPods: (pods: readonly Readonly<PodObject>[]) => void;
-  /** A file is no static pod; said once, until it changes its fault. */
+  /** Called for an invalid manifest, once per file until its error changes. */
   readonly onRefused: (path: string, reason: string) => void;
 }
 
@@ -25,8 +25,8 @@ interface Described {
 }
 
 /**
- * Reads a directory of pods, a file each: at the start, soon after something in it has changed, and from time to time.
- * Directories and names that begin with a dot are passed over; whatever else a name ends in, it is read.
+ * Reads a directory with one pod manifest per file: at start, shortly after changes, and periodically. Subdirectories
+ * and dotfiles are skipped; file extensions do not matter.
  */
 export class Manifests {
   readonly #config: ManifestsConfig;
@@ -76,22 +76,22 @@ export class Manifests {
     return this.#reading ??= this.#readAll().catch((error) => {
       this.#deps.log.error("cannot read static pods", { directory: this.#config.directory, error: String(error) });
       return false;
-    }).then((isUnsure) => {
+    }).then((shouldRetrySoon) => {
       this.#reading = null;
-      const isHurried = isUnsure || this.#again;
+      const isHurried = shouldRetrySoon || this.#again;
       this.#again = false;
       this.#schedule(isHurried ? limits.manifestRetryMs : limits.manifestCheckMs);
     });
   }
 
-  /** @return whether a file that was a pod's is none now: it may be half written */
+  /** Reads all manifests. @return whether a previously valid one is now invalid, and so may be half written */
   async #readAll(): Promise<boolean> {
     const { disk, onPods, onRefused } = this.#deps;
     const { directory } = this.#config;
     const names = (await disk.list(directory)).filter((name) => !name.startsWith("."));
     const found: Described[] = [];
     const refused = new Map<string, string>();
-    let isUnsure = false;
+    let shouldRetrySoon = false;
     for (const name of names) {
       const path = `${directory}/${name}`;
       try {
@@ -99,11 +99,11 @@ export class Manifests {
         if (pod !== null) found.push({ path, pod });
       } catch (error) {
         refused.set(path, errorMessage(error));
-        // The pod of an unreadable file stays until the file is read again.
+        // Keep the previous pod for one more read, in case the file is only half written.
         const before = this.#described.get(path);
         if (before === undefined || this.#refused.has(path)) continue;
         found.push({ path, pod: before });
-        isUnsure = true;
+        shouldRetrySoon = true;
       }
     }
     const pods = found.length === 0 ? [] : await this.#unique(found, refused);
@@ -112,7 +112,7 @@ export class Manifests {
     this.#refused = refused;
     this.#described = new Map(pods.map(({ path, pod }) => [path, pod]));
     onPods(pods.map(({ pod }) => pod));
-    return isUnsure;
+    return shouldRetrySoon;
   }
 
   async #unique(found: readonly Described[], refusedPaths: Map<string, string>): Promise<Described[]> {
@@ -122,7 +122,7 @@ export class Manifests {
     return pods;
   }
 
-  /** Null: nothing to read. */
+  /** Reads one manifest. Returns null for a missing file or a directory. */
   async #podOf(path: string): Promise<Readonly<PodObject> | null> {
     const { disk, clock } = this.#deps;
     const info = await disk.stat(path);
@@ -132,12 +132,12 @@ export class Manifests {
     const { staticPodOf } = await loadReader();
     const pod = staticPodOf(bytes, { path, nodeName: this.#config.nodeName, now: clock.now() });
     const before = this.#described.get(path);
-    // The same content is the same pod, seen since then.
+    // If the content is unchanged, keep the old object and its first-seen annotation.
     return before?.metadata?.uid === pod.metadata?.uid && before !== undefined ? before : pod;
   }
 }
 
-/** Loaded when needed: rules and YAML, which most nodes never read. */
+/** Lazily imports the manifest parser, because most nodes never need its validation rules and YAML. */
 function loadReader(): Promise<typeof import("./manifest.ts")> {
   return import("./manifest.ts");
 }

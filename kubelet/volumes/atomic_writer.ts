@@ -7,11 +7,11 @@ const dataName = "..data";
 const nextDataName = "..data_tmp";
 
 /**
- * Shows `files` in `directory`, all at once: they lie in a directory of their own, `..2026_01_31_...`, which the link
- * `..data` names, and the names that users see are links through it. Programs that watch `..data`, as many do, see one
- * change. Nothing happens when the files are there already.
- * @param stamp names the new directory; unlike any before
- * @param prepare is shown the directory before anybody else is
+ * Publishes `files` in `directory` atomically, like upstream's AtomicWriter. They are written to a timestamped
+ * directory, the `..data` symlink is switched to it, and the visible names are symlinks through `..data`. Programs that
+ * watch it see a single change. Unchanged files are not rewritten.
+ * @param stamp a unique name for the new directory
+ * @param prepare called with the new directory before it is published
  */
 export async function writeAtomically(
   disk: Disk,
@@ -21,7 +21,7 @@ export async function writeAtomically(
   prepare: (path: string) => Promise<void>,
 ): Promise<void> {
   const old = await linkAt(disk, `${directory}/${dataName}`);
-  if (old === null || !await holds(disk, `${directory}/${old}`, files)) {
+  if (old === null || !await containsExactly(disk, `${directory}/${old}`, files)) {
     const next = `..${stamp}`;
     await disk.remove(`${directory}/${next}`, { recursive: true });
     await writeAll(disk, `${directory}/${next}`, files);
@@ -64,8 +64,8 @@ async function writeAll(disk: Disk, root: string, files: VolumeFiles): Promise<v
   }
 }
 
-/** Whether exactly these files lie below `root`. Modes are not compared: a group's rights were added to them. */
-async function holds(disk: Disk, root: string, files: VolumeFiles): Promise<boolean> {
+/** Returns whether `root` contains exactly these files. Modes are ignored, because fsGroup changes them. */
+async function containsExactly(disk: Disk, root: string, files: VolumeFiles): Promise<boolean> {
   for (const [path, { bytes }] of files) {
     const found = await readIfPresent(disk, `${root}/${path}`).catch(() => null);
     if (found === null || found.length !== bytes.length || found.some((byte, i) => byte !== bytes[i])) return false;

@@ -6,7 +6,7 @@ import type { RestClient } from "../../client/mod.ts";
 import { find } from "./sources.ts";
 import { VolumeError } from "./types.ts";
 
-/** The volume that a claim of the pod's namespace is bound to. @throws VolumeError */
+/** Returns the PersistentVolume that a claim in the pod's namespace is bound to. @throws VolumeError */
 export async function volumeOfClaim(
   client: RestClient,
   pod: Readonly<Pod>,

@@ -6,7 +6,7 @@ import { ClockSteps } from "../../platform/clock_steps.ts";
 import type { Clock } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
 
-/** Notices when the clock that judges the pods' tokens and certificates has stepped, so that they must be issued again. */
+/** Detects steps of the clocks that validate pods' tokens and certificates, after which those must be reissued. */
 export class CredentialClock {
   readonly #clock: Clock;
   readonly #steps: ClockSteps;
@@ -26,16 +26,19 @@ export class CredentialClock {
 
   /** Whether a clock has stepped since the last call. Call it every few seconds. */
   hasStepped(): boolean {
-    // A failure is not logged: the heartbeat already reports an API server that is away.
-    this.#askServer().catch(() => {});
+    // Errors are not logged, because the heartbeat already reports an unreachable API server.
+    this.#checkServerClock().catch(() => {});
     const steppedMs = this.#steps.totalMs();
     const hasStepped = steppedMs !== this.#steppedMs || this.#hasServerStepped;
     [this.#steppedMs, this.#hasServerStepped] = [steppedMs, false];
     return hasStepped;
   }
 
-  /** A SelfSubjectReview is not stored, any user may create one, and its creationTimestamp is the server's time. */
-  async #askServer(): Promise<void> {
+  /**
+   * Reads the server's clock from a SelfSubjectReview's creationTimestamp. Any user may create one, and it is not
+   * stored.
+   */
+  async #checkServerClock(): Promise<void> {
     const askedAtMs = this.#clock.monotonic();
     if (this.#server === null || askedAtMs - this.#askedAtMs < limits.serverClockCheckMs) return;
     this.#askedAtMs = askedAtMs;

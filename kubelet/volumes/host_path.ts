@@ -4,7 +4,7 @@ import type { Disk, FileKind } from "../../platform/mod.ts";
 import { resolveLinks } from "../files.ts";
 import { VolumeError } from "./types.ts";
 
-/** The kind of file that each `type` demands, with upstream's wording for the error. */
+/** The file kind that each hostPath `type` requires, with upstream's wording for the error. */
 const demands: Readonly<Record<string, { readonly kind: FileKind; readonly words: string }>> = {
   Directory: { kind: "directory", words: "a directory" },
   DirectoryOrCreate: { kind: "directory", words: "a directory" },
@@ -15,13 +15,13 @@ const demands: Readonly<Record<string, { readonly kind: FileKind; readonly words
   BlockDevice: { kind: "blockDevice", words: "a block device" },
 };
 
-/** Checks the machine's path as `type` asks, and makes it where that allows. @throws VolumeError */
+/** Validates a hostPath against its `type`, and creates it if the type allows that. @throws VolumeError */
 export async function checkHostPath(disk: Disk, volume: string, source: HostPathVolumeSource): Promise<void> {
   const { path, type = "" } = source;
   const target = await resolveLinks(disk, path);
   const found = target === null ? null : await disk.inspect(target);
   if (type === "") {
-    // As container runtimes do; what cannot be made will be said by whoever mounts it.
+    // Create a missing directory, as container runtimes do. If that fails, the mount reports the error.
     if (found === null) await makeDirectory(disk, path).catch(() => {});
     return;
   }

@@ -5,7 +5,7 @@ import { VolumeError } from "./types.ts";
 
 /**
  * Prepares a volume of the default class in this cluster's own directory. The path in its PersistentVolume is never
- * mounted, because it may lie in the cluster that this one was copied from.
+ * mounted, because it may belong to the cluster that this one was copied from.
  * @param path the volume's directory in this cluster @returns `path` @throws VolumeError
  */
 export async function findLocalVolume(
@@ -15,12 +15,12 @@ export async function findLocalVolume(
   path: string,
 ): Promise<string> {
   const isMissing = await disk.inspect(path) === null;
-  // An empty directory in its place would look like lost data.
+  // Fail instead of creating an empty directory, which would look like data loss.
   if (isMissing && await disk.inspect(stored.path).catch(() => null) !== null) {
     throw new VolumeError(volume, `its data are in ${stored.path}, outside this cluster: copy or move them to ${path}`);
   }
   await checkHostPath(disk, volume, { ...stored, path });
-  // Any user of any image writes there, as in a volume that was just provisioned.
+  // Make it world-writable, like a newly provisioned volume.
   if (isMissing) await disk.setMode(path, 0o777);
   return path;
 }

@@ -8,7 +8,7 @@ const readable = 0o440;
 const searchable = 0o110;
 const setGroupId = 0o2000;
 
-/** Gives a volume that outlives pods to this pod's `fsGroup`, by its `fsGroupChangePolicy`. */
+/** Applies the pod's `fsGroup` to a persistent volume, honouring `fsGroupChangePolicy`. */
 export async function giveToPod(disk: Disk, path: string, pod: Readonly<Pod>): Promise<void> {
   const { fsGroup, fsGroupChangePolicy } = pod.spec?.securityContext ?? {};
   if (fsGroup === undefined) return;
@@ -17,8 +17,8 @@ export async function giveToPod(disk: Disk, path: string, pod: Readonly<Pod>): P
 }
 
 /**
- * Gives everything below `path` to a group, as `fsGroup` asks: readable, unless `readOnly` also writable, and directories
- * hand the group on to what is made in them.
+ * Recursively applies an `fsGroup`: sets the group, adds group read permission and, unless `readOnly`, write
+ * permission, and sets the setgid bit on directories.
  */
 export async function giveToGroup(
   disk: Disk,
@@ -26,19 +26,19 @@ export async function giveToGroup(
   gid: number,
   options: { readonly readOnly: boolean },
 ): Promise<void> {
-  // A stack of its own: users make trees deeper than calls may nest.
+  // Iterate with an explicit stack, because a user's tree can be deeper than the call stack allows.
   const left = [await resolveLinks(disk, path) ?? path];
   for (let here = left.pop(); here !== undefined; here = left.pop()) {
     const info = await disk.inspect(here);
-    if (info === null) continue; // removed meanwhile
-    // A pod that has the volume already may replace any part of the path by a link to a file of the host.
+    if (info === null) continue; // The file was removed concurrently.
+    // Pin the path, because a pod that uses the volume could swap any component for a symlink to a host file.
     const slash = here.lastIndexOf("/");
     if (info.gid !== gid) {
       await disk.pinned(here.slice(0, slash) || "/", (parent) => disk.setOwner(parent + here.slice(slash), { gid }));
     }
     if (info.kind === "link") continue;
     const mode = info.mode | neededMode(info, options.readOnly);
-    // A change of the group takes the setuid and setgid bits away.
+    // Changing the group clears the setuid and setgid bits, so the mode is set afterwards.
     if (info.gid !== gid || mode !== info.mode) await disk.pinned(here, (file) => disk.setMode(file, mode));
     if (info.kind === "directory") { for (const name of await disk.list(here)) left.push(`${here}/${name}`); }
   }
@@ -49,7 +49,7 @@ function neededMode(info: FileInfo, readOnly: boolean): number {
   return info.kind === "directory" ? mode | searchable | setGroupId : mode;
 }
 
-/** Whether the volume's root is the group's already: then `OnRootMismatch` leaves all below as it is. */
+/** Returns whether the volume's root already has the group and mode, in which case `OnRootMismatch` skips it. */
 async function isOfGroup(disk: Disk, path: string, gid: number): Promise<boolean> {
   const info = await disk.inspect(path);
   if (info === null || info.gid !== gid) return false;

@@ -16,35 +16,40 @@ export interface PodCertificatesDeps {
   readonly warn: (pod: Readonly<Pod>, reason: string, message: string) => void;
 }
 
-/** One source of one pod. */
-interface Slot {
+/** The state of one podCertificate source of one pod. */
+interface CertificateState {
   issued?: KeyPair & { readonly refreshAtMs: number };
   /** A clock has stepped since the pair was issued. */
   isStale?: boolean;
-  /** Kept until it is certified: an RSA key takes seconds to make. */
+  /** The pending key, which is reused until a certificate is issued, because RSA key generation takes seconds. */
   next?: Awaited<ReturnType<Certificates["makeKey"]>>;
-  /** The name of the PodCertificateRequest that waits for its answer. */
+  /** The name of the pending PodCertificateRequest. */
   requestName?: string;
-  /** A signer's refusal is final for the pod. */
+  /** The signer's denial or failure, which is permanent for this pod. */
   refusal?: string;
 }
 
-/** Keys and certificates of this node's pods. A key is in memory and in its pod's volume; a new kubelet makes a new one. */
+/**
+ * Obtains pods' keys and certificates. Keys exist only in memory and in the volume, so a restart generates new ones.
+ */
 export class PodCertificates {
   readonly #deps: PodCertificatesDeps;
-  readonly #slots = new Map<string, Map<string, Slot>>();
+  readonly #slots = new Map<string, Map<string, CertificateState>>();
 
   constructor(deps: PodCertificatesDeps) {
     this.#deps = deps;
   }
 
-  /** One call at a time for a pod. While a renewal fails it gives the old pair. @throws Error while there is none */
+  /**
+   * Returns the key pair, renewing it if due. If renewal fails, the old pair is returned. Calls for one pod must not
+   * overlap. @throws Error if no certificate has been issued yet
+   */
   async get(pod: Readonly<Pod>, volume: string, source: PodCertificateProjection): Promise<KeyPair> {
     const [uid, id] = [
       pod.metadata?.uid ?? "",
       JSON.stringify([volume, source.credentialBundlePath, source.keyPath, source.certificateChainPath]),
     ];
-    const ofPod = this.#slots.get(uid) ?? new Map<string, Slot>();
+    const ofPod = this.#slots.get(uid) ?? new Map<string, CertificateState>();
     const slot = ofPod.get(id) ?? {};
     this.#slots.set(uid, ofPod.set(id, slot));
     if (slot.issued !== undefined && !slot.isStale && this.#deps.clock.now() < slot.issued.refreshAtMs) {
@@ -61,7 +66,7 @@ export class PodCertificates {
     }
   }
 
-  /** Has every certificate issued again at its next use, after a clock has stepped. */
+  /** Marks every certificate for reissue at its next use, after a clock step. */
   renewAll(): void {
     for (const ofPod of this.#slots.values()) for (const slot of ofPod.values()) slot.isStale = true;
   }
@@ -70,12 +75,12 @@ export class PodCertificates {
     this.#slots.delete(podUid);
   }
 
-  async #obtain(pod: Readonly<Pod>, source: PodCertificateProjection, slot: Slot): Promise<KeyPair> {
+  async #obtain(pod: Readonly<Pod>, source: PodCertificateProjection, slot: CertificateState): Promise<KeyPair> {
     const { client, timers, certificates } = this.#deps;
     if (slot.refusal !== undefined) throw new Error(slot.refusal);
     const { key, request } = slot.next ??= await certificates.makeKey(source.keyType);
     const name = slot.requestName ??= await this.#ask(pod, source, request);
-    // A kubelet may list its own node's requests.
+    // List instead of get, because a kubelet is authorized to list its own node's requests.
     const own = {
       namespace: pod.metadata?.namespace ?? "",
       fieldSelector: `spec.nodeName=${pod.spec?.nodeName},metadata.name=${name}`,

@@ -7,10 +7,10 @@ import { emptyTree } from "../disk_meter.ts";
 import { find } from "./sources.ts";
 import { type ReadyVolume, VolumeError, type Volumes } from "./types.ts";
 
-/** Every pod has a token volume of this prefix, and thousands of simulated pods need not each request a token. */
+/** The prefix of the token volume that every pod has. It is skipped, to spare thousands of token requests. */
 const tokenVolumePrefix = "kube-api-access-";
 
-/** Volumes that nobody reads: only what they are made of has to be there, once. */
+/** Creates volumes for simulated pods. No files are written; the referenced objects are only checked to exist, once. */
 export function createSimulatedVolumes(client: RestClient): Volumes {
   const checked = new Set<string>();
 

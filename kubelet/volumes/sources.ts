@@ -60,7 +60,7 @@ export async function filesOf(
   return reader.files;
 }
 
-/** Collects the files of one volume; a later source replaces an earlier one's file. */
+/** Collects the files of one volume. A later source overrides an earlier one's file at the same path. */
 class Reader {
   readonly files: VolumeFiles = new Map();
   readonly #pod: Readonly<Pod>;
@@ -139,7 +139,7 @@ class Reader {
     }
   }
 
-  /** Nobody but the pod may read a credential: its one user owns it, or its group is let in later. */
+  /** Adds a credential file that only the pod can read: its sole user owns it, or fsGroup grants access later. */
   #putPrivate(path: string, text: string, defaultMode: number): void {
     const uid = soleUser(this.#pod);
     const isPrivate = uid !== undefined || this.#pod.spec?.securityContext?.fsGroup !== undefined;
@@ -183,7 +183,7 @@ class Reader {
   }
 }
 
-/** Null when the object is not there; other failures are the caller's. */
+/** Runs a GET, and returns null if the object is not found. Other errors are rethrown. */
 export async function find<T>(get: () => Promise<T>): Promise<T | null> {
   try {
     return await get();

@@ -2,9 +2,9 @@ import type { Disk } from "../../platform/mod.ts";
 import { resolveLinks } from "../files.ts";
 
 /**
- * Where `subPath` of a volume lies, made as a directory when it is missing. Containers can put links into their volumes:
- * none of them may lead out, and the answer has none on its way, so that whoever mounts it can refuse those that come later.
- * @throws Error in words for the user
+ * Resolves a volume's `subPath`, creating missing directories. Containers can create symlinks in volumes, so any that
+ * escape are rejected. The result contains no symlinks, which lets the mount reject any that appear later.
+ * @throws Error with a user-facing message
  */
 export async function resolveSubPath(disk: Disk, volume: string, subPath: string): Promise<string> {
   if (subPath.startsWith("/")) throw new Error(`error SubPath \`${subPath}\` must not be an absolute path`);
@@ -19,7 +19,7 @@ export async function resolveSubPath(disk: Disk, volume: string, subPath: string
     if (part === "" || part === ".") continue;
     const next = `${here === "/" ? "" : here}/${part}`;
     if (await disk.inspect(next) === null) {
-      // Another container may put a link in the place of either, between any two calls.
+      // Pin both paths, because another container could swap either for a symlink between calls.
       await disk.pinned(here, (parent) => disk.mkdir(`${parent}/${part}`));
       await disk.pinned(next, (made) => disk.setMode(made, mode));
     }

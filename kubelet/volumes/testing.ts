@@ -3,7 +3,7 @@ import { type GroupResource, notFound } from "../../api/status.ts";
 import type { Disk } from "../../platform/mod.ts";
 import type { HostMounts } from "../runtime/host_types.ts";
 
-/** A client that only reads, from objects by `RESOURCE/NAME`; they may change. */
+/** Returns a read-only fake client backed by `objects`, which is keyed by `RESOURCE/NAME` and may be mutated. */
 export function readingClient(objects: Record<string, unknown>, token: () => string = () => "token"): RestClient {
   const client: Pick<RestClient, "get" | "createSubresource"> = {
     get: async <T>(info: GroupResource, name: string) => {
@@ -16,7 +16,7 @@ export function readingClient(objects: Record<string, unknown>, token: () => str
   return client as RestClient;
 }
 
-/** Mounts that hide nothing, but are remembered. */
+/** Returns fake host mounts that only record what was mounted. */
 export function fakeMounts(disk: Disk): HostMounts & { readonly mounted: Map<string, number | undefined> } {
   const mounted = new Map<string, number | undefined>();
   return {

@@ -4,7 +4,7 @@ import { parseTime } from "../../api/time.ts";
 import type { RestClient } from "../../client/mod.ts";
 import type { Clock } from "../../platform/mod.ts";
 
-/** A token is renewed after this part of its life, as upstream. */
+/** The fraction of its lifetime after which a token is renewed, as upstream. */
 const renewAfter = 0.8;
 
 export interface IssuedToken {
@@ -14,7 +14,7 @@ export interface IssuedToken {
 
 interface Token {
   readonly issued: IssuedToken;
-  /** On the monotonic clock. */
+  /** The renewal time on the monotonic clock. */
   readonly renewAtMs: number;
 }
 
@@ -23,9 +23,9 @@ interface TokenResponse {
   readonly status?: Partial<IssuedToken>;
 }
 
-/** Service account tokens of this node's pods, each asked for once and again before it expires. */
+/** Caches the service account tokens of this node's pods, and renews them before they expire. */
 export interface Tokens {
-  /** @param audience "" for the API server's own @throws what the client throws */
+  /** Returns a token. @param audience "" selects the API server's audience @throws the client's errors */
   get(pod: Readonly<Pod>, audience: string, expirationSeconds: number): Promise<IssuedToken>;
   forget(podUid: string): void;
   /** Forgets all tokens, after a clock has stepped. */

@@ -4,14 +4,14 @@ import { readPem, writePem } from "../../base/pem.ts";
 import { clusterTrustBundles } from "../../api/resources.ts";
 import { isNotFound, type RestClient } from "../../client/mod.ts";
 
-/** The certificates of the bundles that `source` selects: each once, without comments. @throws Error for the user */
+/** Returns the deduplicated PEM certificates of the bundles that `source` selects. @throws a user-facing Error */
 export async function trustAnchors(client: RestClient, source: ClusterTrustBundleProjection): Promise<string> {
   const { name, signerName, labelSelector, optional = false } = source;
   const fieldSelector = name === undefined ? `spec.signerName=${signerName}` : `metadata.name=${name}`;
   const { items } = await client.list<Bundle>(clusterTrustBundles, { fieldSelector }).catch((error) => {
     throw isNotFound(error) ? new Error("the feature gate ClusterTrustBundle is off") : error;
   });
-  // No selector selects nothing, an empty one everything.
+  // An absent selector matches nothing, and an empty one matches everything.
   const bundles = items.filter(({ metadata }) =>
     name !== undefined || (labelSelector !== undefined && matchesLabelSelector(labelSelector, metadata?.labels))
   );

@@ -1,11 +1,11 @@
 import type { Pod } from "../../api/gen/types.ts";
 import type { TreeSize } from "../disk_meter.ts";
 
-/** A volume cannot be made now: `volume` and why. */
+/** A failure to set up the named volume. */
 export class VolumeError extends Error {
   override readonly name = "VolumeError";
   readonly volume: string;
-  /** As events name it. */
+  /** The failed step, as named in events. */
   readonly step: "SetUp" | "MountDevice" | "WaitForAttach";
   constructor(volume: string, message: string, options?: ErrorOptions & { step?: VolumeError["step"] }) {
     super(message, options);
@@ -21,35 +21,35 @@ export interface VolumeContext {
   readonly allocatable: Readonly<Record<string, string>>;
 }
 
-/** A volume as containers are given it. */
+/** A volume that is ready to be mounted into containers. */
 export type ReadyVolume =
-  /** `readOnly`: nobody may write to it, whatever the container says. */
+  /** A host path. `readOnly` overrides the container's volumeMount setting. */
   | { readonly kind: "path"; readonly path: string; readonly readOnly: boolean }
   /** A volume with `volumeMode: Block`. */
   | { readonly kind: "device"; readonly path: string; readonly readOnly: boolean }
-  /** The files of an image, which the runtime shows. */
+  /** An image volume, which the runtime mounts. */
   | { readonly kind: "image"; readonly reference: string; readonly pullPolicy?: string };
 
 export interface Volumes {
-  /** Makes what is missing, brings the rest up to date. @returns volumes by name; throws VolumeError */
+  /** Creates missing volumes and refreshes existing ones. @returns the volumes by name @throws VolumeError */
   setUp(pod: Readonly<Pod>, context: VolumeContext): Promise<ReadonlyMap<string, ReadyVolume>>;
   /**
    * Returns the result of a recent {@linkcode setUp}, since a sandbox and its containers start one after the other with
    * the same volumes. Null means that `setUp` has to be called.
    */
   recent(pod: Readonly<Pod>): ReadonlyMap<string, ReadyVolume> | null;
-  /** Where a mount's `subPath` lies, made when it is missing. @throws Error in words for the user */
+  /** Resolves a mount's `subPath`, creating it if missing. @throws Error with a user-facing message */
   subPath(volume: string, subPath: string): Promise<string>;
-  /** Whether files made from API objects are due to be read again. */
+  /** Returns whether the pod's volumes that are built from API objects need a refresh. */
   isStale(pod: Readonly<Pod>): boolean;
   /** Makes every token and pod certificate stale, because a clock has stepped. */
   expireCredentials(): void;
-  /** Measures one of the pod's own volumes. */
+  /** Measures the disk usage of one of the pod's local volumes. */
   used(podUid: string, volume: string): Promise<TreeSize>;
-  /** Gives back to their drivers the volumes of a pod that runs no more. Idempotent. @throws while a driver fails */
+  /** Unpublishes a stopped pod's CSI volumes. It is idempotent. @throws if a driver call fails */
   release(podUid: string): Promise<void>;
-  /** Detaches what is mounted for the pod, whose containers have ended. Idempotent. */
+  /** Unmounts a pod's volumes after its containers have exited. It is idempotent. */
   unmount(podUid: string): Promise<void>;
-  /** Removes the pod's directory, its sandboxes being gone. Idempotent. */
+  /** Removes the pod's directory after its sandboxes are gone. It is idempotent. */
   tearDown(podUid: string): Promise<void>;
 }

@@ -30,21 +30,21 @@ export interface VolumesDeps {
   readonly client: RestClient;
   readonly disk: Disk;
   readonly clock: Clock;
-  /** Absent: what should lie in memory lies on the disk. */
+  /** If absent, memory-backed volumes are stored on disk. */
   readonly mounts?: HostMounts | undefined;
-  /** Whether containers run as users of their own: then files are theirs. Otherwise all is the kubelet's. */
+  /** Whether containers run under distinct UIDs, so that files are chowned. Otherwise the kubelet owns all files. */
   readonly hasOwners: boolean;
-  /** The directory below which hostPath volumes lie; absent: they name the host's own files. */
+  /** The root directory of hostPath volumes. If absent, they refer to the host's own files. */
   readonly nodeRoot?: string | undefined;
-  /** The directory of this machine's local volumes; absent: each is where its PersistentVolume says. */
+  /** The directory of this host's local volumes. If absent, each uses the path in its PersistentVolume. */
   readonly localVolumesDirectory?: string | undefined;
-  /** A Warning event of the pod. */
+  /** Emits a Warning event on the pod. */
   readonly warn?: (pod: Readonly<Pod>, reason: string, message: string) => void;
   readonly podCertificates?: PodCertificates | undefined;
   readonly csi?: Pick<NodeCsi, "root" | "volumes"> | undefined;
 }
 
-/** Every volume of the node's pods, in `pods/UID/volumes/NAME` of the kubelet's directory or where it says itself. */
+/** Creates the node's volume manager. Pod-scoped volumes are stored in `pods/UID/volumes/NAME`. */
 export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes {
   const { client, disk, clock, mounts, hasOwners, csi, podCertificates } = deps;
   /** The volumes that were last set up for each pod, and when. */
@@ -54,7 +54,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   >();
   const tokens = createTokens(client, clock);
   const meter = createDiskMeter(disk, clock);
-  /** Containers of one pod start together; its volumes are made once. */
+  /** Serializes setup per pod, because its containers may start concurrently. */
   const mutex = new KeyedMutex();
   let stamps = 0;
 
@@ -62,21 +62,21 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     return `${dataDirectory}/pods/${podUid}`;
   }
 
-  /** Unlike any other, and in the words of upstream's: `2026_01_31_10_00_00.123000001`. */
+  /** Returns a unique directory name in upstream's format: `2026_01_31_10_00_00.123000001`. */
   function nextStamp(): string {
     stamps = (stamps + 1) % 1_000_000;
     const now = new Date(clock.now()).toISOString().replace(/[-:T]/g, "_").replace("Z", "");
     return now + String(stamps).padStart(6, "0");
   }
 
-  /** Volumes that are the pod's alone. */
-  async function own(pod: Readonly<Pod>, volume: Volume, context: VolumeContext): Promise<ReadyVolume> {
+  /** Sets up a pod-scoped volume: emptyDir, configMap, secret, downwardAPI or projected. */
+  async function setUpPodScoped(pod: Readonly<Pod>, volume: Volume, context: VolumeContext): Promise<ReadyVolume> {
     const directory = `${directoryOf(pod.metadata?.uid ?? "")}/volumes/${volume.name}`;
     const group = hasOwners ? pod.spec?.securityContext?.fsGroup : undefined;
     if (volume.emptyDir !== undefined) {
       const inMemory = volume.emptyDir.medium === "Memory";
       await makeEmpty(directory, inMemory ? memorySize(pod, volume.emptyDir.sizeLimit, context) : null, group);
-      // Mounts propagate only below a shared mount, which the host's disk is only under systemd.
+      // Propagation needs a shared mount, and the host's root is shared by default only under systemd.
       if (propagates(pod, volume.name)) await mounts?.share(directory);
       return { kind: "path", path: directory, readOnly: false };
     }
@@ -84,13 +84,13 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     if ((configMap ?? secret ?? downwardAPI ?? projected) === undefined) {
       throw new VolumeError(volume.name, "volumes of this kind are not supported on this node");
     }
-    // The place is made while the API answers. Both end before anything is tried again.
-    const place = makeEmpty(directory, configMap === undefined ? limits.secretMountBytes : null, group);
+    // Create the directory while the API objects are fetched. Wait for both, so that a retry cannot overlap them.
+    const directoryCreated = makeEmpty(directory, configMap === undefined ? limits.secretMountBytes : null, group);
     const [read] = await Promise.allSettled([
       filesOf(pod, volume, context, { client, tokens, podCertificates }),
-      place,
+      directoryCreated,
     ]);
-    await place;
+    await directoryCreated;
     if (read.status === "rejected") throw read.reason;
     const files = read.value;
     const owned = hasOwners ? files : new Map([...files].map(([path, { bytes, mode }]) => [path, { bytes, mode }]));
@@ -101,8 +101,8 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   }
 
   /**
-   * A directory for everyone, once: what containers made of it since is theirs.
-   * @param memoryBytes null: on the disk
+   * Creates a world-writable directory. An existing one is left as containers have modified it.
+   * @param memoryBytes the tmpfs size, or null for a directory on disk
    */
   async function makeEmpty(directory: string, memoryBytes: number | null, group: number | undefined): Promise<void> {
     const finish = async (path: string) => {
@@ -117,7 +117,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       return await finish(directory);
     }
     if (await disk.inspect(directory) !== null) return;
-    // Made beside its place: a crash on the way leaves no volume that looks complete.
+    // Prepare it under a temporary name, so that a crash cannot leave a half-initialized volume.
     const unfinished = `${directory}..new`;
     await disk.remove(unfinished, { recursive: true });
     await disk.mkdir(unfinished);
@@ -125,10 +125,10 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     await disk.rename(unfinished, directory);
   }
 
-  async function ready(pod: Readonly<Pod>, volume: Volume, context: VolumeContext): Promise<ReadyVolume> {
+  async function setUpVolume(pod: Readonly<Pod>, volume: Volume, context: VolumeContext): Promise<ReadyVolume> {
     const { hostPath, image } = volume;
-    if (hostPath !== undefined) return await ofHost(pod, volume.name, hostPath);
-    if (volume.csi !== undefined) return await ofDriver(inlineVolume(pod, volume.name, volume.csi));
+    if (hostPath !== undefined) return await setUpHostPath(pod, volume.name, hostPath);
+    if (volume.csi !== undefined) return await setUpCsi(inlineVolume(pod, volume.name, volume.csi));
     if (image !== undefined) {
       const { reference = "", pullPolicy } = image;
       return { kind: "image", reference, ...(pullPolicy === undefined ? {} : { pullPolicy }) };
@@ -136,9 +136,9 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     const claimName = claimNameOf(pod, volume);
     if (claimName !== undefined) {
       const found = await volumeOfClaim(client, pod, volume.name, claimName);
-      return await persistent(pod, volume, found);
+      return await setUpPersistent(pod, volume, found);
     }
-    return await own(pod, volume, context);
+    return await setUpPodScoped(pod, volume, context);
   }
 
   async function onHost(name: string, source: HostPathVolumeSource): Promise<ReadyVolume & { kind: "path" }> {
@@ -147,10 +147,10 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   }
 
   /**
-   * Prepares a hostPath volume. Mounts that a driver's pod makes below the worker's directory must reach the machine,
-   * and other pods from there.
+   * Prepares a hostPath volume. The CSI directory is made a shared mount, so that a driver's mounts propagate to the
+   * host and to other pods.
    */
-  async function ofHost(pod: Readonly<Pod>, name: string, source: HostPathVolumeSource): Promise<ReadyVolume> {
+  async function setUpHostPath(pod: Readonly<Pod>, name: string, source: HostPathVolumeSource): Promise<ReadyVolume> {
     const logs = /^\/var\/log(\/(?:pods|containers)(?:\/.*)?)?\/?$/.exec(source.path);
     if (logs !== null) return await onHost(name, { ...source, path: varLogOf(dataDirectory) + (logs[1] ?? "") });
     const path = csi === undefined ? source.path : hostPathOf(source.path, csi.root);
@@ -161,13 +161,13 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     return await onHost(name, { ...source, path: await inNodeRoot(disk, nodeRoot, path) });
   }
 
-  async function ofDriver(wanted: Omit<WantedVolume, "tokens">): Promise<ReadyVolume> {
+  async function setUpCsi(wanted: Omit<WantedVolume, "tokens">): Promise<ReadyVolume> {
     if (csi === undefined) throw new VolumeError(wanted.name, "this node has no CSI drivers");
     const path = await csi.volumes.setUp({ ...wanted, tokens });
     return { kind: wanted.spec.volumeMode === "Block" ? "device" : "path", path, readOnly: wanted.readOnly };
   }
 
-  async function persistent(
+  async function setUpPersistent(
     pod: Readonly<Pod>,
     { name, persistentVolumeClaim }: Volume,
     volume: PersistentVolume,
@@ -175,7 +175,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     const { metadata, spec = {} } = volume;
     const { hostPath, local, csi } = spec;
     const readOnly = persistentVolumeClaim?.readOnly === true || csi?.readOnly === true;
-    if (csi !== undefined) return await ofDriver({ pod, name: metadata?.name ?? "", spec: { ...spec, csi }, readOnly });
+    if (csi !== undefined) return await setUpCsi({ pod, name: metadata?.name ?? "", spec: { ...spec, csi }, readOnly });
     if (hostPath !== undefined) {
       const [handle, directory] = [localVolumeHandle(volume), deps.localVolumesDirectory];
       if (handle === undefined || directory === undefined) return { ...await onHost(name, hostPath), readOnly };
@@ -186,7 +186,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     }
     const isBlock = spec.volumeMode === "Block";
     await checkHostPath(disk, name, { path: local.path, type: isBlock ? "BlockDevice" : "Directory" });
-    // Once: modes that the pod's programs have set since are theirs.
+    // Apply fsGroup only at the first setup, to preserve modes that the pod has set since.
     const isFirst = !known.has(pod.metadata?.uid ?? "");
     if (hasOwners && !isBlock && !readOnly && isFirst) await giveToPod(disk, local.path, pod);
     return { kind: isBlock ? "device" : "path", path: local.path, readOnly };
@@ -194,11 +194,11 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
 
   async function setUp(pod: Readonly<Pod>, context: VolumeContext): Promise<ReadonlyMap<string, ReadyVolume>> {
     const found = new Map<string, ReadyVolume>();
-    // All are tried: the token comes last, and must be renewed though a driver or a signer is away.
+    // Try every volume, because the token comes last and must be renewed even if a driver or signer is down.
     let failure: VolumeError | undefined;
     for (const volume of pod.spec?.volumes ?? []) {
       try {
-        const made = await ready(pod, volume, context);
+        const made = await setUpVolume(pod, volume, context);
         found.set(volume.name, made);
         if (made.kind === "path" && !known.has(pod.metadata?.uid ?? "")) {
           await checkPropagation(pod, volume.name, made.path);
@@ -211,11 +211,11 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       }
     }
     if (failure !== undefined) throw failure;
-    known.set(pod.metadata?.uid ?? "", { at: clock.monotonic(), marks: marksOf(pod), volumes: found });
+    known.set(pod.metadata?.uid ?? "", { at: clock.monotonic(), marks: labelsAndAnnotationsOf(pod), volumes: found });
     return found;
   }
 
-  /** The mounts of the host are not the kubelet's to change. */
+  /** Warns if mount propagation cannot work. The kubelet does not change the host's mounts to fix that. */
   async function checkPropagation(pod: Readonly<Pod>, name: string, path: string): Promise<void> {
     if (mounts?.isShared === undefined || !propagates(pod, name)) return;
     if (await mounts.isShared(await resolveLinks(disk, path) ?? path)) return;
@@ -233,17 +233,18 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     setUp: (pod, context) => mutex.run(pod.metadata?.uid ?? "", () => setUp(pod, context)),
     recent(pod) {
       const { at, volumes } = known.get(pod.metadata?.uid ?? "") ?? { at: -Infinity, volumes: null };
-      return clock.monotonic() - at < limits.volumeReuseMs && !hasAddress(pod) ? volumes : null;
+      return clock.monotonic() - at < limits.volumeReuseMs && !projectsStatusFields(pod) ? volumes : null;
     },
     subPath: (volume, subPath) => resolveSubPath(disk, volume, subPath),
     isStale(pod) {
       const last = known.get(pod.metadata?.uid ?? "");
-      // A pod that runs and is not known was started by an earlier kubelet.
+      // A running pod without an entry was started by an earlier kubelet.
       if (last === undefined) return pod.status?.podIP !== undefined;
       const fromApi = (pod.spec?.volumes ?? []).some(({ configMap, secret, downwardAPI, projected }) =>
         (configMap ?? secret ?? downwardAPI ?? projected) !== undefined
       );
-      return fromApi && (clock.monotonic() - last.at > limits.volumeRefreshMs || last.marks !== marksOf(pod));
+      return fromApi &&
+        (clock.monotonic() - last.at > limits.volumeRefreshMs || last.marks !== labelsAndAnnotationsOf(pod));
     },
     expireCredentials() {
       tokens.clear();
@@ -260,7 +261,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       known.delete(podUid);
       tokens.forget(podUid);
       podCertificates?.forget(podUid);
-      // Removing goes into whatever is mounted below.
+      // Unmount first, because a recursive removal would descend into mounted volumes.
       await unmount(podUid);
       await disk.remove(directoryOf(podUid), { recursive: true });
     },
@@ -273,13 +274,16 @@ function propagates(pod: Readonly<Pod>, volume: string): boolean {
   );
 }
 
-/** Files may show them; and to change one is the known way to have a changed ConfigMap mounted at once. */
-function marksOf({ metadata }: Readonly<Pod>): string {
+/**
+ * Returns a key whose change triggers a refresh. The downward API exposes this metadata, and changing an annotation is
+ * the usual way to force a ConfigMap update.
+ */
+function labelsAndAnnotationsOf({ metadata }: Readonly<Pod>): string {
   return JSON.stringify([metadata?.labels, metadata?.annotations]);
 }
 
-/** Files that say where the pod is reached change once it has a sandbox. */
-function hasAddress(pod: Readonly<Pod>): boolean {
+/** Returns whether a volume exposes `status.*` fields, such as the pod IP, which change once the sandbox exists. */
+function projectsStatusFields(pod: Readonly<Pod>): boolean {
   return (pod.spec?.volumes ?? []).some(({ downwardAPI, projected }) => {
     const items = [downwardAPI, ...(projected?.sources ?? []).map((source) => source.downwardAPI)];
     return items.some((each) => (each?.items ?? []).some(({ fieldRef }) => fieldRef?.fieldPath?.startsWith("status.")));

@@ -35,37 +35,37 @@ import { readStats } from "./stats.ts";
 import { type AttachedInput, attachedInput, execSession, forwardedPort } from "./streaming.ts";
 
 export interface CriRuntimeConfig {
-  /** Absolute. The runtime writes logs below. */
+  /** The absolute directory under which the runtime writes logs. */
   readonly dataDirectory: string;
-  /** Offered to the runtime's network, which may have a range of its own. */
+  /** The pod CIDR passed to the runtime. Its CNI configuration may use another range. */
   readonly podCidr: string;
   readonly nodeAddress: string;
   readonly node: string;
 }
 
-/** The runtime itself, and how it is spoken to. */
+/** The settings for connecting to a CRI runtime. */
 export interface CriParts {
-  /** Where containerd or CRI-O listens: `unix:/run/containerd/containerd.sock`. */
+  /** The socket of containerd or CRI-O, such as `unix:/run/containerd/containerd.sock`. */
   readonly address: Address;
-  /** With the node's name, whose pods these are: several kubelets may share a runtime. */
+  /** Together with the node name, this identifies the kubelet's pods in a runtime that several kubelets share. */
   readonly cluster: string;
   readonly dialHttp2: DialHttp2;
-  /** Absent: the runtime is asked for built-in images as for any other. */
+  /** If absent, built-in images are pulled like any other image. */
   readonly builtIn?: BuiltInParts;
 }
 
 export type CriRuntimeDeps = Pick<Platform, "clock" | "timers" | "disk" | "network" | "log" | "processes">;
 
 /**
- * Containers of containerd, CRI-O, or whatever else speaks the container runtime interface, `runtime.v1`. Nothing is kept
- * here that the runtime does not know: a kubelet that is new finds all of it there.
+ * Creates a runtime backed by containerd, CRI-O or another CRI `runtime.v1` server. All state lives in that server, so
+ * a restarted kubelet recovers it from there.
  */
 export function createCriRuntime(config: CriRuntimeConfig, parts: CriParts, deps: CriRuntimeDeps): CriRuntime {
   return new CriRuntime(config, parts, deps);
 }
 
 export class CriRuntime implements ContainerRuntime {
-  /** The runtime's own, once it has been asked. */
+  /** Replaced by the runtime's reported name in `start`. */
   name = "cri";
   version = "";
   readonly reachable = true;
@@ -243,7 +243,7 @@ export class CriRuntime implements ContainerRuntime {
     return await forwardedPort(this.#http, url, port);
   }
 
-  /** The runtime writes logs by itself, all of them before it tells of a container's end. */
+  /** Does nothing: the runtime writes the whole log before it reports a container's exit. */
   flushLog(_id: string): Promise<void> {
     return Promise.resolve();
   }
@@ -297,7 +297,7 @@ export class CriRuntime implements ContainerRuntime {
     return new PodLogs(this.#config.dataDirectory, this.#deps.disk);
   }
 
-  /** Up to 9da5d0b logs were in `pod-logs`, which the runtime still knows for the pods of that time. */
+  /** Opens the log directory, migrating `pod-logs` of release 9da5d0b. A symlink remains for pods started by it. */
   async #openPodLogs(): Promise<void> {
     const { disk } = this.#deps;
     const { dataDirectory } = this.#config;

@@ -5,19 +5,19 @@ import { linuxResources } from "./resources.ts";
 
 export interface CriSandboxOptions {
   readonly owner: PodOwner;
-  /** Absolute; the logs of the pod's containers lie there. */
+  /** The absolute directory of the pod's container logs. */
   readonly logDirectory: string;
-  /** "" for the runtime's own. */
+  /** Empty selects the runtime's default. */
   readonly cgroupParent: string;
 }
 
-/** A pod's sandbox in CRI's words. */
+/** Converts a sandbox's configuration to CRI. */
 export function criSandbox(config: SandboxConfig, place: CriSandboxOptions): CriInput<"PodSandboxConfig"> {
   const { owner, logDirectory, cgroupParent } = place;
   const { name, namespace, podUid: uid, attempt, hostname, hostNetwork, isolation } = config;
   return {
     metadata: { name, namespace, uid, attempt },
-    // The machine has its own name where the pod uses its network.
+    // A hostNetwork pod uses the host's hostname.
     hostname: hostNetwork ? "" : hostname,
     log_directory: logDirectory,
     ...isolation === undefined || isolation.dns.servers.length === 0 ? {} : { dns_config: isolation.dns },
@@ -42,7 +42,7 @@ export function criSandbox(config: SandboxConfig, place: CriSandboxOptions): Cri
   };
 }
 
-/** Says for each namespace whether a pod's containers use the node's, the pod's or their own. */
+/** Returns whether each namespace is shared with the node, shared within the pod, or private to a container. */
 export function namespacesOf(hostNetwork: boolean, isolation?: SandboxIsolation): CriInput<"NamespaceOption"> {
   const pid = isolation?.hostPid ? "node" : isolation?.sharePid ? "pod" : "container";
   return {

@@ -9,13 +9,13 @@ import { criSandbox } from "./sandbox_config.ts";
 
 export interface SandboxesConfig {
   readonly owner: PodOwner;
-  /** Absolute; a directory for each pod is made there. */
+  /** Provides each pod's log directory. */
   readonly logs: PodLogs;
   readonly nodeAddress: string;
   readonly cgroups: PodCgroups;
 }
 
-/** The runtime's pod sandboxes, with what CRI tells of them one by one. */
+/** Manages the runtime's pod sandboxes, and caches the details that need a PodSandboxStatus call. */
 export class Sandboxes {
   readonly #config: SandboxesConfig;
   readonly #client: CriClient;
@@ -38,7 +38,7 @@ export class Sandboxes {
       if (status === undefined) throw new TypeError(`the runtime returned no status for sandbox ${id}`);
       return await this.#sandboxOf(status);
     } catch (error) {
-      // The text is that of host-local, the CNI plug-in that allocates addresses.
+      // This message comes from host-local, the CNI IPAM plug-in.
       throw refusal(error, /no IP addresses available/.test(String(error)) ? "exhausted" : "failed");
     }
   }
@@ -54,7 +54,7 @@ export class Sandboxes {
     return sandboxes.sort((a, b) => b.attempt - a.attempt);
   }
 
-  /** As it was asked for, perhaps by an earlier kubelet. Null: there is none of that id. */
+  /** Returns the configuration that a sandbox was created with, or null if the ID is unknown. */
   async configOf(id: string): Promise<SandboxConfig | null> {
     const known = this.#known.get(id);
     if (known !== undefined) return known.config;
@@ -90,7 +90,7 @@ export class Sandboxes {
   async #sandboxOf(
     item: Pick<CriMessage<"PodSandbox">, "id" | "state" | "created_at" | "annotations" | "metadata">,
   ): Promise<Sandbox> {
-    const { ip } = this.#known.get(item.id) ?? await this.#learn(item.id, item.annotations);
+    const { ip } = this.#known.get(item.id) ?? await this.#fetchDetails(item.id, item.annotations);
     return {
       id: item.id,
       podUid: item.metadata?.uid ?? "",
@@ -103,14 +103,14 @@ export class Sandboxes {
     };
   }
 
-  async #learn(id: string, annotations: CriMessage<"PodSandbox">["annotations"]) {
+  async #fetchDetails(id: string, annotations: CriMessage<"PodSandbox">["annotations"]) {
     const config = configIn(annotations);
     const { status } = await this.#client.call("PodSandboxStatus", { pod_sandbox_id: id }).catch((error) => {
-      if (isNotFound(error)) return { status: undefined }; // removed since it was listed
+      if (isNotFound(error)) return { status: undefined }; // The sandbox was removed after the listing.
       throw error;
     });
     const ip = config?.hostNetwork === true ? this.#config.nodeAddress : status?.network?.ip ?? "";
-    // One that was never given an address may still get one.
+    // A sandbox without an address is not cached, because it may still get one.
     if (config !== null && ip !== "") {
       this.#known.set(id, { config, ip });
       await this.#config.cgroups.adopt(config);
@@ -121,5 +121,5 @@ export class Sandboxes {
 
 function configIn(annotations: CriMessage<"PodSandbox">["annotations"]): SandboxConfig | null {
   const text = valueOf(annotations, configAnnotation);
-  return text === "" ? null : JSON.parse(text) as SandboxConfig; // written by a kubelet, and only its own are listed
+  return text === "" ? null : JSON.parse(text) as SandboxConfig; // Trusted: only this kubelet's sandboxes are listed.
 }

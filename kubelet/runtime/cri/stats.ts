@@ -11,7 +11,7 @@ export async function readStats(client: CriClient, owner: PodOwner, takenAtMs: n
   const filter = { label_selector: selectorOf(owner) };
   const [containers, sandboxes] = await Promise.all([
     client.call("ListContainerStats", { filter }),
-    // Some runtimes have none, and containerd 1.6 gives none at all when one sandbox has no cgroup of its own.
+    // Some runtimes lack this call, and containerd 1.6 fails it if any sandbox has no cgroup of its own.
     client.call("ListPodSandboxStats", { filter }).catch((error) => {
       if (error instanceof GrpcError) return { stats: [] };
       throw error;

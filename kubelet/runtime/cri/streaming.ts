@@ -6,11 +6,11 @@ import { streamReadBytes } from "../../limits.ts";
 import { type ExecOptions, type ExecSession, RuntimeError, type TerminalSize } from "../types.ts";
 import { maxStatusBytes } from "./limits.ts";
 
-/** The newest protocol that runtimes speak; the Status is JSON. */
+/** The newest remote command protocol that runtimes support. It reports the exit status as JSON. */
 const remoteCommandProtocol = "v4.channel.k8s.io";
 const portForwardProtocol = "portforward.k8s.io";
 
-/** Talks to the URL that a runtime answers Exec, Attach and PortForward with: SPDY, as kubectl talks to a kubelet. */
+/** Opens a SPDY connection to the streaming URL that Exec, Attach or PortForward returned. */
 async function openStreaming(http: HttpClient, url: string, protocol: string): Promise<SpdyConnection> {
   if (http.upgrade === undefined) {
     throw new RuntimeError("unsupported", "this network has no other protocols than HTTP");
@@ -39,7 +39,7 @@ export async function execSession(http: HttpClient, url: string, options: ExecOp
   const resize = async (size: TerminalSize) => void await sizes?.write(sizeText(size));
   if (options.size !== undefined) await resize(options.size);
   const exitCode = readAll(status).then(exitCodeOf).finally(() => stdin?.end());
-  exitCode.catch(() => {}); // whoever asked reads the outputs first
+  exitCode.catch(() => {}); // Avoid an unhandled rejection while the caller reads the output.
   return {
     stdin: stdin === null ? null : writableOf(() => Promise.resolve(stdin)),
     stdout: readableOf(stdout),
@@ -56,7 +56,7 @@ export interface AttachedInput {
   resize(size: TerminalSize): Promise<void>;
 }
 
-/** Opened by the first bytes, or the first size: who attaches need not write any. */
+/** Attaches lazily, on the first write or resize, because a client may never send input. */
 export function attachedInput(http: HttpClient, tty: boolean, attach: () => Promise<string>): AttachedInput {
   let opened: Promise<{ readonly stdin: SpdyStream; readonly sizes: SpdyStream | null }> | null = null;
   const open = () => {
@@ -79,7 +79,7 @@ function sizeText({ width, height }: TerminalSize): Uint8Array {
   return utf8(JSON.stringify({ Width: width, Height: height }));
 }
 
-/** A connection to a port of the pod as its own programs reach it, on the loopback interface too. */
+/** Connects to a pod's port from inside its network namespace, so loopback listeners are reachable too. */
 export async function forwardedPort(http: HttpClient, url: string, port: number): Promise<ByteConnection> {
   const spdy = await openStreaming(http, url, portForwardProtocol);
   const open = (type: string) => {
@@ -120,7 +120,7 @@ function readableOf(stream: SpdyStream): ReadableStream<Uint8Array> {
       if (chunk === null) controller.close();
       else controller.enqueue(chunk);
     },
-    // A cancelled stream is drained, because unread data would block all streams of the connection.
+    // Drain a cancelled stream, because unread data would block the connection's other streams.
     cancel: () => void readAll(stream),
   }, { highWaterMark: 0 });
 }
@@ -133,7 +133,7 @@ function writableOf(open: () => Promise<SpdyStream>): WritableStream<Uint8Array>
   });
 }
 
-/** All of a short text; what is beyond its bound is read and dropped. */
+/** Drains a stream, keeping only about its first `maxStatusBytes`. */
 async function readAll(stream: SpdyStream): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let size = 0;
@@ -144,7 +144,7 @@ async function readAll(stream: SpdyStream): Promise<Uint8Array> {
   return concatBytes(chunks);
 }
 
-/** From the Status that ends a command. @throws {RuntimeError} when it could not be run */
+/** Extracts the exit code from a command's final Status. @throws {RuntimeError} if the command could not run */
 export function exitCodeOf(bytes: Uint8Array): number {
   const text = fromUtf8(bytes);
   if (text === "") {
@@ -154,7 +154,7 @@ export function exitCodeOf(bytes: Uint8Array): number {
   if (status === "Success") return 0;
   const code = details?.causes?.find(({ reason }) => reason === "ExitCode")?.message ?? "";
   if (/^\d{1,3}$/.test(code)) return Number(code);
-  // The kubelet puts its own such words before what it passes on.
+  // Strip this prefix, because the kubelet's server adds it again.
   throw new RuntimeError("start", (message ?? text).replace(/^Internal error occurred: /, ""));
 }
 

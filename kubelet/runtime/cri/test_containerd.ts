@@ -1,4 +1,4 @@
-/** The contract, and what CRI alone has, on a real containerd. Run by cri_test.ts, in namespaces of its own. */
+/** Runs the contract and CRI-specific tests against a real containerd. cri_test.ts starts it in new namespaces. */
 import assert from "node:assert/strict";
 import { podCgroup } from "../../../containers/mod.ts";
 import { createDenoPlatform, http2 } from "../../../platform/deno/mod.ts";
@@ -21,7 +21,7 @@ function under(node = "w1"): RuntimeUnderTest & { readonly runtime: CriRuntime }
   const runtime = createCriRuntime(config, parts, platform);
   return {
     runtime,
-    // The first process of a container is sent no signal that it does not ask for.
+    // PID 1 of a container receives only the signals that it has a handler for.
     longCommand: ["sh", "-c", "trap 'exit 143' TERM; echo started; sleep 1000 & wait"],
     image: testImage,
     cleanUp: () => Promise.resolve(),
@@ -49,7 +49,7 @@ async function withContainer(
   }
 }
 
-/** Asks again until the answer has `wanted` in it. */
+/** Polls until the result contains `wanted`. */
 async function untilIncludes(wanted: string, ask: () => Promise<string>): Promise<string> {
   let answer = "";
   await until(async () => (answer = await ask()).includes(wanted), { description: () => `${wanted} in ${answer}` });
@@ -101,7 +101,7 @@ Deno.test("attachStdin() reaches a container whose input is open, and dialPort()
     await untilIncludes("ping", async () => {
       const connection = await runtime.dialPort(sandboxConfig().podUid, 8080);
       await connection.write(new TextEncoder().encode("ping"));
-      const count = await connection.read(buffer).catch(() => null); // it does not listen yet
+      const count = await connection.read(buffer).catch(() => null); // The server may not be listening yet.
       connection.close();
       return decoder.decode(buffer.subarray(0, count ?? 0));
     });
@@ -165,7 +165,7 @@ Deno.test("images are known by name, and one that cannot be had is an imagePull 
     assert.deepEqual(image?.names, [testImage]);
     assert.equal((await runtime.listImages()).find(({ id }) => id === image?.id)?.sizeBytes, image?.sizeBytes);
     assert.equal(await runtime.imageStatus("test.local/none:1"), null);
-    // A registry of this namespace, where nobody listens.
+    // Nothing listens on this port in the test's network namespace.
     const pull = runtime.pullImage("127.0.0.1:9/none:1");
     await assert.rejects(pull, (error) => error instanceof RuntimeError && error.kind === "imagePull");
   });

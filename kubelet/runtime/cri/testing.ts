@@ -1,22 +1,22 @@
 /**
- * A containerd for tests: its own directories, socket and pod network, in the network namespace of whoever starts it. Debian's
- * packages containerd, runc, containernetworking-plugins and busybox-static are what it takes.
+ * The files that a test containerd needs, from Debian's containerd, runc, containernetworking-plugins and
+ * busybox-static. It gets its own directories, socket and pod network in the caller's network namespace.
  */
 import { requires } from "../../../platform/deno/test_tools.ts";
 
-const needed = ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/lib/cni/bridge", "/bin/busybox"];
+const requiredFiles = ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/lib/cni/bridge", "/bin/busybox"];
 
-/** Why there can be none here; null: there can. */
+/** Returns why containerd cannot run on this host, or null if it can. */
 export function containerdMissing(): string | null {
   if (Deno.build.os !== "linux" || Deno.uid() !== 0) return "containerd runs as root on Linux";
-  return requires(...needed);
+  return requires(...requiredFiles);
 }
 
 export const testImage = "test.local/busybox:1";
-/** 5 addresses are free for pods. */
+/** A pod CIDR with five usable addresses. */
 export const testPodCidr = "10.88.7.0/29";
 
-/** Limits that a machine of restricted rights does not let runc set, and profiles that it has none of. */
+/** Returns containerd's configuration, with AppArmor off and OOM scores restricted for unprivileged test hosts. */
 function configOf(directory: string): string {
   return `version = 2
 root = "${directory}/root"
@@ -52,7 +52,7 @@ async function run(program: string, args: readonly string[], cwd = "/"): Promise
   return new TextDecoder().decode(stdout);
 }
 
-/** As `docker save` writes it: one layer with busybox under its many names. */
+/** Writes a single-layer busybox image in `docker save` format, and returns its path. */
 async function writeImage(directory: string): Promise<string> {
   const root = `${directory}/image`;
   await Deno.mkdir(`${root}/layer/bin`, { recursive: true });
@@ -68,7 +68,7 @@ async function writeImage(directory: string): Promise<string> {
   const config = {
     architecture: Deno.build.arch === "aarch64" ? "arm64" : "amd64",
     os: "linux",
-    // The sandbox's own process, too.
+    // This command also serves as the sandbox's pause process.
     config: { Cmd: ["/bin/sleep", "1000000"], Env: ["PATH=/bin"] },
     rootfs: { type: "layers", diff_ids: [`sha256:${digest}`] },
   };
@@ -80,8 +80,8 @@ async function writeImage(directory: string): Promise<string> {
 }
 
 /**
- * Resolves with its address when it answers, with {@linkcode testImage} in it. It ends with the namespaces that it is in: see
- * {@linkcode inOwnNamespaces}.
+ * Starts containerd, imports {@linkcode testImage} and returns the socket address. The process exits with the enclosing
+ * namespaces: see {@linkcode inOwnNamespaces}.
  */
 export async function startContainerd(directory: string, subnet = testPodCidr): Promise<string> {
   await Deno.mkdir(`${directory}/cni`);
@@ -105,8 +105,8 @@ export async function startContainerd(directory: string, subnet = testPodCidr): 
 }
 
 /**
- * Runs a program with networks, mounts and processes of its own, all of which end with it. /run, too, where runtimes leave
- * sockets and the names of networks.
+ * Runs a program in new network, mount and PID namespaces that end with it. It also gets a private /run, where runtimes
+ * leave sockets and named network namespaces.
  */
 export function inOwnNamespaces(
   program: string,

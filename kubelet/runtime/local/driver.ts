@@ -14,7 +14,7 @@ import type {
 
 /** A sandbox as it is stored on disk. */
 export interface SandboxRecord extends Sandbox {
-  /** An address of the pod CIDR that stays reserved for the sandbox, although it got another one. */
+  /** The pod CIDR address that stays reserved for the sandbox if a CNI plug-in assigned it a different one. */
   readonly reserved?: string;
   /** The process that holds the sandbox's namespaces, if it has any. */
   readonly holder?: ProcessId;
@@ -32,7 +32,7 @@ export interface ContainerInstance {
   readonly processesOf?: number;
 }
 
-/** The process whose exit marks that of the container. It is stored for the next kubelet. */
+/** The process whose exit means that the container has exited. It is persisted across kubelet restarts. */
 export interface ContainerProcess extends ProcessId {
   /** The PID of the container's init process, if a shim waits for it. */
   readonly first?: number;
@@ -45,7 +45,7 @@ export interface ContainerProcess extends ProcessId {
 
 export interface ContainerEnd {
   readonly exitCode: number;
-  /** The reason, such as `OOMKilled`, if there is more to say than the exit code. */
+  /** A specific reason such as `OOMKilled`, if there is one. */
   readonly reason?: string;
   /** The host limitation that made the container fail and its remedy, if known. */
   readonly cause?: string;

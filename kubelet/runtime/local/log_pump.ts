@@ -9,7 +9,7 @@ import type { LogChunk, LogCursor } from "../types.ts";
 
 export type LogPumpDeps = Pick<Platform, "disk" | "clock" | "timers" | "log">;
 
-/** Stops and continues the container, so that its output files hold still. */
+/** Pauses and resumes a container, so that its output files can be truncated safely. */
 export interface Pausing {
   pause(): Promise<void>;
   resume(): Promise<void>;
@@ -19,10 +19,10 @@ const streams: readonly LogStream[] = ["stdout", "stderr"];
 const lineFeed = 10;
 
 /**
- * Brings a container's output into its CRI log. A container writes to plain files, not to pipes: a pipe would break with
- * the kubelet, and a container must not. So its output is found by looking: often while it writes, less often when it is
- * quiet, and at once when somebody reads the log. A line's time is when it was found. How far the files were read is
- * kept beside them, so the next kubelet goes on from there (after a crash, a last batch may appear twice).
+ * Copies a container's output into its CRI log. Containers write to plain files, because a pipe would break when the
+ * kubelet exits. The files are polled: often while active, less often when idle, and immediately when the log is read.
+ * Lines are timestamped when they are copied. The read offsets are persisted, so a restarted kubelet resumes; after a
+ * crash, the last batch may be duplicated.
  */
 export class LogPump {
   readonly #directory: string;
@@ -42,9 +42,9 @@ export class LogPump {
   #quietMs: number = limits.logPollBusyMs;
 
   /**
-   * @param options.directory the container's own
-   * @param options.logPath of the CRI log, in a directory that exists; default: `log` in the container's
-   * @param options.interactive unfinished lines are not held back: somebody may be attached, waiting for a prompt
+   * @param options.directory the container's directory
+   * @param options.logPath the CRI log, in an existing directory; defaults to `log` in `directory`
+   * @param options.interactive flushes unterminated lines too, so that attached clients see prompts
    */
   constructor(
     options: { directory: string; logPath?: string; interactive: boolean },
@@ -58,7 +58,7 @@ export class LogPump {
     this.#deps = deps;
   }
 
-  /** Begins, or goes on where an earlier kubelet stopped. */
+  /** Opens the files and starts polling, resuming from any saved offsets. */
   async open(): Promise<void> {
     const { disk } = this.#deps;
     const known = await readIfPresent(disk, `${this.#directory}/log.state`);
@@ -75,12 +75,12 @@ export class LogPump {
     this.#schedule();
   }
 
-  /** Takes in what has been written so far. */
+  /** Copies all output written so far. */
   flush(): Promise<void> {
     return this.#enqueue(() => this.#poll(false));
   }
 
-  /** The container has ended: takes in the rest, an unfinished line too, and closes the files. */
+  /** Copies the remaining output of an exited container, including an unterminated line, and closes the files. */
   finish(): Promise<void> {
     return this.#enqueue(async () => {
       await this.#poll(true);
@@ -88,14 +88,14 @@ export class LogPump {
     });
   }
 
-  /** Closes the files; the container may go on. */
+  /** Closes the files. The container may keep running. */
   stop(): Promise<void> {
     return this.#enqueue(async () => this.#close());
   }
 
   async read(cursor: LogCursor | null): Promise<LogChunk> {
     const { disk } = this.#deps;
-    // A client that follows a quiet log asks ten times a second, so this case reads no file.
+    // Fast path without file access, because a client that follows an idle log polls ten times a second.
     if (cursor?.generation === this.#generation && cursor.offset === this.#logBytes) {
       return { bytes: emptyBytes, cursor };
     }
@@ -120,7 +120,7 @@ export class LogPump {
     return found.reduce((sum, info) => sum + (info?.size ?? 0), 0);
   }
 
-  /** After {@linkcode stop}. */
+  /** Deletes the log files. Call it after {@linkcode stop}. */
   async removeLog(): Promise<void> {
     await Promise.all(this.#logFiles().map((path) => this.#deps.disk.remove(path)));
   }
@@ -145,7 +145,7 @@ export class LogPump {
     const isQuiet = this.#quietMs === limits.logPollQuietMs;
     this.#timer = timers.schedule(isQuiet ? alignedDelayMs(clock.now(), this.#quietMs) : this.#quietMs, () => {
       this.flush().catch((error) => {
-        // A full disk, most likely. The output stays in its file; the next look tries again.
+        // The disk is probably full. The output stays in its raw file, and the next poll retries.
         this.#deps.log.warn("failed to write the container log", { directory: this.#directory, error: String(error) });
       }).finally(() => this.#schedule());
     });
@@ -162,7 +162,7 @@ export class LogPump {
         continue;
       }
       busy = true;
-      // Paused first: a container writes faster than its output is taken in.
+      // Pause before draining, because a container can write faster than its output is copied.
       if (!final) await this.#pausing.pause();
       try {
         await this.#drain(file, stream, await file.size(), true);
@@ -176,10 +176,10 @@ export class LogPump {
     this.#quietMs = busy ? limits.logPollBusyMs : Math.min(limits.logPollQuietMs, this.#quietMs * 2);
   }
 
-  /** @param end the file's size at the beginning: a container that never stops writing must not hold us here */
+  /** Copies raw output up to `end`. The fixed bound keeps a constantly writing container from blocking the pump. */
   async #drain(file: DiskFile, stream: LogStream, end: number, final: boolean): Promise<boolean> {
     let any = false;
-    if (end < this.#offsets[stream]) this.#offsets[stream] = 0; // somebody emptied it
+    if (end < this.#offsets[stream]) this.#offsets[stream] = 0; // The file was truncated.
     while (this.#offsets[stream] < end) {
       const raw = await file.readAt(this.#offsets[stream], Math.min(limits.logChunkBytes, end - this.#offsets[stream]));
       const last = this.#offsets[stream] + raw.length >= end;

@@ -1,7 +1,7 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import type { Disk, Processes } from "../../../platform/mod.ts";
 
-/** Every process whose environment holds `NAME=value`. Another user's processes are not seen. */
+/** Returns the PIDs whose environment contains `NAME=value`. Other users' processes are not visible. */
 export async function processesWith(disk: Disk, name: string, value: string): Promise<number[]> {
   const wanted = `${name}=${value}\0`;
   const found: number[] = [];
@@ -16,16 +16,13 @@ export async function processesWith(disk: Disk, name: string, value: string): Pr
     try {
       if (`\0${fromUtf8(await disk.readFile(`/proc/${pid}/environ`))}`.includes(`\0${wanted}`)) found.push(Number(pid));
     } catch {
-      continue; // Gone meanwhile, or another user's.
+      continue; // The process has exited or belongs to another user.
     }
   }
   return found;
 }
 
-/**
- * Runs a program that says nothing and waits for its end.
- * @returns its exit code
- */
+/** Runs a program to completion, discarding its output, and returns its exit code. */
 export async function run(processes: Processes, program: string, args: readonly string[]): Promise<number> {
   const child = processes.spawn(program, { args, env: { PATH: defaultPath }, cwd: "/", stdin: "null" });
   await Promise.all([child.stdout.cancel(), child.stderr.cancel()]);
@@ -34,10 +31,7 @@ export async function run(processes: Processes, program: string, args: readonly 
 
 export const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/**
- * Signals processes that are not our children (a negative number: a whole group). The shell's own `kill` does it; one
- * that has gone is not an error.
- */
+/** Signals non-child processes, or groups for negative PIDs, with the shell's `kill`. Exited ones are ignored. */
 export async function signal(processes: Processes, targets: readonly number[], name: string): Promise<void> {
   if (targets.length === 0) return;
   await run(processes, "/bin/sh", [

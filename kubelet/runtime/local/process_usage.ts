@@ -9,14 +9,17 @@ const tickMicros = 10_000;
 /** Measures processes with their groups and descendants through /proc, for hosts without cgroups. */
 export class ProcessUsage {
   readonly #disk: Disk;
-  /** All containers are asked about at once, and share one walk. */
+  /** The /proc scan in progress, which concurrent callers share. */
   #walk: Promise<Map<number, string[]>> | null = null;
 
   constructor(disk: Disk) {
     this.#disk = disk;
   }
 
-  /** Children that have ended count with whoever waited for them. Memory is without files, which processes share. */
+  /**
+   * Sums the usage of these processes and their relatives, including reaped children. The working set excludes file
+   * pages, which are shared.
+   */
   async of(leaders: readonly number[]): Promise<UsageStats> {
     const all = await (this.#walk ??= this.#statsByRelative().finally(() => this.#walk = null));
     const found = new Set(leaders.flatMap((pid) => all.get(pid) ?? []));
@@ -42,7 +45,7 @@ export class ProcessUsage {
     };
   }
 
-  /** Each process is found under its own number, its parent's and its group's. */
+  /** Reads every /proc/PID/stat, and indexes it by PID, parent PID and process group. */
   async #statsByRelative(): Promise<Map<number, string[]>> {
     const stats = new Map<number, string[]>();
     for (const name of await this.#disk.list("/proc").catch(() => [])) {
@@ -55,7 +58,7 @@ export class ProcessUsage {
     return stats;
   }
 
-  /** "" of a process that has gone meanwhile. */
+  /** Reads a file under /proc, or returns "" if the process has exited. */
   #read(path: string): Promise<string> {
     return this.#disk.readFile(`/proc/${path}`).then(fromUtf8, () => "");
   }

@@ -6,16 +6,14 @@ import type { ContainerConfig, RuntimeContainer } from "../types.ts";
 import type { ContainerProcess, SandboxRecord } from "./driver.ts";
 
 /**
- * These records let the next kubelet find its containers:
+ * The records from which a restarted kubelet recovers its containers. `pods/UID/sandbox-ATTEMPT.json` holds a
+ * SandboxRecord, and `pods/UID/containers/NAME/ATTEMPT/` holds:
+ * - `container.json`: a RuntimeContainer and its config
+ * - `process.json`: the PID and start time of the process whose exit ends the container
+ * - `stdout`, `stderr`: the raw output; `log.state` records how much is in the CRI log (../pod_logs.ts)
+ * - `log`, `log.N`: the CRI log of containers started by release 9da5d0b or earlier
  *
- *     pods/UID/sandbox-ATTEMPT.json                  a SandboxRecord
- *     pods/UID/containers/NAME/ATTEMPT/
- *       container.json                               a RuntimeContainer, and its config
- *       process.json                                 {pid, startTime}: the process whose end is the container's
- *       stdout, stderr                               raw output; log.state: how much of it is in the CRI log (../pod_logs.ts)
- *       log, log.N                                   that log, for containers started by 9da5d0b or earlier
- *
- * What else lies there is the driver's.
+ * All other files there belong to the driver.
  */
 export interface StoredContainer {
   readonly container: RuntimeContainer;
@@ -52,7 +50,7 @@ export async function saveProcess(disk: Disk, directory: string, process: Contai
   await replaceFile(disk, `${directory}/process.json`, encode(process));
 }
 
-/** Null for what is missing or cut short: a crash while it was written; the pod then starts anew. */
+/** Reads a JSON record. Returns null if it is missing or was truncated by a crash; the pod then restarts. */
 async function decode(disk: Disk, path: string): Promise<Record<string, unknown> | null> {
   const bytes = await readIfPresent(disk, path);
   const value = bytes === null ? null : tryParseJson(fromUtf8(bytes));

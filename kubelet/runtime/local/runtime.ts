@@ -33,43 +33,43 @@ import { LogPump } from "./log_pump.ts";
 import { containerDirectory, podDirectory, readPods, saveContainer, saveProcess, saveSandbox } from "./records.ts";
 
 export interface LocalRuntimeConfig {
-  /** Absolute. Everything of this runtime lies below. */
+  /** The absolute directory that holds all of this runtime's files. */
   readonly dataDirectory: string;
-  /** Pod addresses come from here. */
+  /** The range from which pod IPs are allocated. */
   readonly podCidr: string;
   readonly nodeAddress: string;
 }
 
 export type LocalRuntimeDeps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "log">;
 
-/** A container and what holds it. */
-interface Live {
+/** The in-memory state of one container. */
+interface TrackedContainer {
   readonly container: Mutable<RuntimeContainer>;
   readonly instance: ContainerInstance;
   readonly pump: LogPump;
-  /** Null before its start. */
+  /** Null until the container has started. */
   handle: Handle | null;
   /** The timer for the next check on a container that is not this process's child. */
   poll: Timer | null;
-  /** It was told to end, and somebody waits for that. */
+  /** Whether a caller is waiting for the container to stop. */
   isAwaited: boolean;
   readonly ended: PromiseWithResolvers<void>;
-  /** Execs under way: they end with the container. */
+  /** The running exec sessions, which are killed when the container exits. */
   readonly sessions: Set<ExecSession>;
   /** The clients that follow the container's log. Each promise resolves when one has finished. */
   readonly readers: Set<Promise<void>>;
-  /** The last write of container.json. */
+  /** Serializes writes of container.json. */
   readonly saves: Mutex;
 }
 
-/** 128 + SIGKILL: what a shell reports of a killed program. */
+/** The exit code after SIGKILL (128 + 9). */
 const killedCode = 137;
 /** The code containerd reports when the program could not be started. */
 const startErrorCode = 128;
 
 /**
- * Keeps the books of containers on this machine: who they are, how they stand, what they wrote, how they ended. A driver
- * makes them. They outlive the kubelet, which finds them again by what was written down, and by pid and start time.
+ * Tracks the identity, state, logs and exits of the containers that a driver runs on this host. Containers survive the
+ * kubelet, which re-adopts them from its records by PID and start time.
  */
 export class LocalRuntime implements ContainerRuntime {
   readonly name: string;
@@ -77,7 +77,7 @@ export class LocalRuntime implements ContainerRuntime {
   readonly reachable = true;
   readonly isolates: boolean;
   readonly mounts?: HostMounts;
-  /** Absent when the driver counts nothing. */
+  /** Absent if the driver does not measure usage. */
   readonly stats?: () => Promise<RuntimeStats>;
   onChange: (podUid: string) => void = () => {};
   readonly #config: LocalRuntimeConfig;
@@ -89,8 +89,8 @@ export class LocalRuntime implements ContainerRuntime {
   /** Serializes the calls for each sandbox, since two that stop it at once would both free its address. */
   readonly #mutex = new KeyedMutex();
   readonly #sandboxes = new Map<string, Mutable<SandboxRecord>>();
-  readonly #containers = new Map<string, Live>();
-  /** Ends being written down. */
+  readonly #containers = new Map<string, TrackedContainer>();
+  /** The container exits that are still being recorded. */
   readonly #ending = new Set<Promise<void>>();
   #stopped = false;
 
@@ -124,7 +124,7 @@ export class LocalRuntime implements ContainerRuntime {
     for (const sandbox of found.sandboxes) await this.#adoptSandbox({ ...sandbox }).catch(report(sandbox));
     for (const { stored, process, directory } of found.containers) {
       const sandbox = this.#sandboxes.get(stored.container.sandboxId);
-      // The container's sandbox was removed while an earlier kubelet died.
+      // An earlier kubelet crashed after removing this container's sandbox.
       if (sandbox === undefined) continue;
       await this.#adopt(
         { ...stored.container },
@@ -162,7 +162,7 @@ export class LocalRuntime implements ContainerRuntime {
     const root = this.#config.dataDirectory;
     let record: SandboxRecord = { ...sandbox, config };
     try {
-      // Written down first: what a kubelet that dies now leaves behind is found by its record.
+      // Save the record first, so that the sandbox can be cleaned up if the kubelet crashes now.
       await saveSandbox(disk, root, record);
       const made = await this.#driver.runSandbox(sandbox, config, podDirectory(root, config.podUid));
       if (made !== null) {
@@ -191,7 +191,7 @@ export class LocalRuntime implements ContainerRuntime {
     for (const live of this.#containersOf(id)) {
       if (live.container.state !== "running") continue;
       await live.handle?.signal("SIGKILL");
-      await this.#end(live);
+      await this.#waitForExit(live);
     }
     await this.#driver.endSandbox(sandbox, podDirectory(this.#config.dataDirectory, sandbox.podUid));
     sandbox.state = "notReady";
@@ -229,7 +229,7 @@ export class LocalRuntime implements ContainerRuntime {
     const { disk } = this.#deps;
     const directory = containerDirectory(this.#config.dataDirectory, sandbox.podUid, config.name, config.attempt);
     const container = createdContainer(sandbox, config, imageId, this.#deps);
-    // An earlier kubelet may have died on the way: what it left under this attempt is not ours to go on with.
+    // Discard any files that a crashed kubelet left for this attempt.
     const record = async () => {
       await disk.remove(directory, { recursive: true });
       await disk.mkdir(directory);
@@ -237,7 +237,7 @@ export class LocalRuntime implements ContainerRuntime {
     };
     const logs = `${this.#logs.directoryOf(sandbox)}/${config.name}`;
     await Promise.all([record(), disk.mkdir(logs).then(() => this.#logs.link(sandbox, container))]);
-    this.#hold({ ...container }, { id: container.id, directory, config, sandbox }, this.#logs.fileOf(sandbox, config));
+    this.#track({ ...container }, { id: container.id, directory, config, sandbox }, this.#logs.fileOf(sandbox, config));
     return container.id;
   }
 
@@ -288,7 +288,7 @@ export class LocalRuntime implements ContainerRuntime {
       });
     };
     let timer = timers.schedule(graceMs, kill);
-    await this.#end(live);
+    await this.#waitForExit(live);
     timer.cancel();
   }
 
@@ -297,7 +297,7 @@ export class LocalRuntime implements ContainerRuntime {
     if (live === undefined) return;
     if (live.container.state === "running") {
       await live.handle?.signal("SIGKILL");
-      await this.#end(live);
+      await this.#waitForExit(live);
     }
     live.poll?.cancel();
     await live.pump.stop();
@@ -358,7 +358,7 @@ export class LocalRuntime implements ContainerRuntime {
     await this.#driver.updateSandbox?.(sandbox, resources);
   }
 
-  /** A container for debugging sees the processes of another one, while that runs. */
+  /** Resolves the target of an ephemeral container to the PID whose namespace it joins. */
   #withTarget(instance: ContainerInstance): ContainerInstance {
     const target = instance.config.isolation?.processesOf;
     if (target === undefined) return instance;
@@ -398,7 +398,7 @@ export class LocalRuntime implements ContainerRuntime {
     }));
   }
 
-  /** The files that the kubelet mounts into a container, such as /etc/hosts, lie on its disk and can be written to. */
+  /** Returns the size of kubelet-managed mounts such as /etc/hosts, which a container can grow on the node's disk. */
   async #grownFiles({ config, sandbox }: ContainerInstance): Promise<number> {
     const pod = podDirectory(this.#config.dataDirectory, sandbox.podUid);
     const paths = [
@@ -412,7 +412,7 @@ export class LocalRuntime implements ContainerRuntime {
     return sizes.filter((size) => size > limits.maxTerminationMessageBytes).reduce((sum, size) => sum + size, 0);
   }
 
-  /** Measures the running sandboxes and containers. Pods that end meanwhile are left out. */
+  /** Measures the running sandboxes and containers, omitting those that exit during the measurement. */
   async #stats(): Promise<RuntimeStats> {
     const sandboxes = [...this.#sandboxes.values()].filter(({ state }) => state === "ready");
     const running = [...this.#containers.values()].filter(({ container }) => container.state === "running");
@@ -432,23 +432,23 @@ export class LocalRuntime implements ContainerRuntime {
     };
   }
 
-  #find(id: string): Live {
+  #find(id: string): TrackedContainer {
     const live = this.#containers.get(id);
     if (live === undefined) throw new RuntimeError("notFound", `no container ${id}`);
     return live;
   }
 
-  #containersOf(sandboxId: string): Live[] {
+  #containersOf(sandboxId: string): TrackedContainer[] {
     return [...this.#containers.values()].filter((live) => live.container.sandboxId === sandboxId);
   }
 
-  #hold(container: Mutable<RuntimeContainer>, instance: ContainerInstance, logPath: string): Live {
+  #track(container: Mutable<RuntimeContainer>, instance: ContainerInstance, logPath: string): TrackedContainer {
     const { directory, config } = instance;
     const send = async (signal: "SIGSTOP" | "SIGCONT") => {
       if (live.handle?.process.boundsOutput !== true) await live.handle?.signal(signal);
     };
     const pausing = { pause: () => send("SIGSTOP"), resume: () => send("SIGCONT") };
-    const live: Live = {
+    const live: TrackedContainer = {
       container,
       instance,
       pump: new LogPump({ directory, logPath, interactive: config.stdin || config.tty }, pausing, this.#deps),
@@ -464,13 +464,13 @@ export class LocalRuntime implements ContainerRuntime {
     return live;
   }
 
-  /** One at a time: a start that is still being written down must not meet the end of a short program half-way. */
-  #save(live: Live): Promise<void> {
+  /** Saves container.json. Writes are serialized, because a short program can exit while its start is being saved. */
+  #save(live: TrackedContainer): Promise<void> {
     const { directory, config } = live.instance;
     return live.saves.run(() => saveContainer(this.#deps.disk, directory, { container: live.container, config }));
   }
 
-  /** After a reboot the address is another's to take, and the namespaces have gone: the pod gets a sandbox anew. */
+  /** Adopts an earlier kubelet's sandbox. An unusable one, as after a reboot, is released so that it is recreated. */
   async #adoptSandbox(sandbox: Mutable<SandboxRecord>): Promise<void> {
     this.#sandboxes.set(sandbox.id, sandbox);
     if (sandbox.state !== "ready") return;
@@ -488,7 +488,7 @@ export class LocalRuntime implements ContainerRuntime {
     await saveSandbox(this.#deps.disk, root, sandbox);
   }
 
-  /** A container of an earlier kubelet: alive, ended meanwhile, or never begun. */
+  /** Adopts an earlier kubelet's container, which may be running, exited or never started. */
   async #adopt(
     container: Mutable<RuntimeContainer>,
     instance: ContainerInstance,
@@ -498,15 +498,15 @@ export class LocalRuntime implements ContainerRuntime {
     const earlier = `${instance.directory}/log`;
     const logPath = await disk.stat(earlier) === null ? this.#logs.fileOf(instance.sandbox, container) : earlier;
     await disk.mkdir(logPath.slice(0, logPath.lastIndexOf("/")));
-    const live = this.#hold(container, instance, logPath);
+    const live = this.#track(container, instance, logPath);
     if (container.state === "exited") {
       live.ended.resolve();
-      // Opened and closed, so that the log's place is known to readers.
+      // Open and close the pump to load the log's state for readers.
       await live.pump.open();
       return await live.pump.stop();
     }
     if (container.state === "created") {
-      // The kubelet died between the start and its note of it, perhaps: what runs of it must not stay.
+      // The kubelet may have crashed between starting the container and recording that, so kill any leftovers.
       await this.#driver.sweepUnstarted(instance);
       await this.#driver.removeContainer(instance);
       this.#containers.delete(container.id);
@@ -516,7 +516,7 @@ export class LocalRuntime implements ContainerRuntime {
     try {
       if (process !== null) live.handle = await this.#driver.adopt(instance, process);
     } catch (error) {
-      // The container's image may have gone. Without a handle it counts as killed, and its restart policy decides.
+      // The image may have been removed. Without a handle the container counts as killed, and may be restarted.
       log.warn("failed to adopt a container: killing it", { id: container.id, error: String(error) });
       await this.#driver.sweepUnstarted(instance);
     }
@@ -524,8 +524,8 @@ export class LocalRuntime implements ContainerRuntime {
     void this.#watchAdopted(live);
   }
 
-  /** Until a container that was told to end has done so. */
-  async #end(live: Live): Promise<void> {
+  /** Waits for a container that has been signalled to exit. */
+  async #waitForExit(live: TrackedContainer): Promise<void> {
     live.isAwaited = true;
     if (live.poll !== null) {
       live.poll.cancel();
@@ -534,8 +534,8 @@ export class LocalRuntime implements ContainerRuntime {
     await live.ended.promise;
   }
 
-  /** A process that is not our child sends no sign when it ends: look for it, often while somebody waits for that. */
-  async #watchAdopted(live: Live): Promise<void> {
+  /** Polls an adopted container, which is not a child and so cannot be waited on. Polls faster while it is stopping. */
+  async #watchAdopted(live: TrackedContainer): Promise<void> {
     live.poll = null;
     if (this.#stopped) return;
     if (live.handle !== null && await isAlive(this.#deps.disk, live.handle.process)) {
@@ -547,15 +547,15 @@ export class LocalRuntime implements ContainerRuntime {
     await this.#ended(live, killedCode);
   }
 
-  #ended(live: Live, code: number): Promise<void> {
-    const ending = this.#writeEnd(live, code).finally(() => this.#ending.delete(ending));
+  #ended(live: TrackedContainer, code: number): Promise<void> {
+    const ending = this.#recordExit(live, code).finally(() => this.#ending.delete(ending));
     this.#ending.add(ending);
     return ending;
   }
 
-  /** @param code of the process that waited for the program; what it wrote down, if it could, is the program's own */
-  async #writeEnd(live: Live, code: number): Promise<void> {
-    // After stop() the next kubelet is the one that writes down how its containers end.
+  /** Records a container's exit. @param code the shim's exit code, used unless it saved the program's own */
+  async #recordExit(live: TrackedContainer, code: number): Promise<void> {
+    // After stop(), exits are recorded by the next kubelet.
     if (live.container.state !== "running" || this.#stopped) return;
     const { clock, log } = this.#deps;
     let end: ContainerEnd = { exitCode: code };
@@ -568,7 +568,7 @@ export class LocalRuntime implements ContainerRuntime {
       Object.assign(live.container, { state: "exited", reason: "", ...end, finishedAtMs: clock.now(), message });
       await this.#save(live);
     } catch (error) {
-      // The data directory has gone, or the disk is full; the container has ended all the same.
+      // The data directory is missing or the disk is full, but the container has still exited.
       Object.assign(live.container, { state: "exited", ...end, finishedAtMs: clock.now() });
       log.warn("failed to record a container's exit", { id: live.container.id, error: String(error) });
     }
@@ -577,7 +577,7 @@ export class LocalRuntime implements ContainerRuntime {
   }
 
   /** Reads the container's termination message file. */
-  async #terminationMessage(live: Live): Promise<string> {
+  async #terminationMessage(live: TrackedContainer): Promise<string> {
     const path = this.#driver.terminationFile(live.instance);
     if (path === null) return "";
     return fromUtf8(await readEnd(this.#deps.disk, path, limits.maxTerminationMessageBytes));

@@ -24,22 +24,22 @@ import { ProcessUsage } from "../local/process_usage.ts";
 export interface ProcessRuntimeConfig extends LocalRuntimeConfig {
   /** Absolute path of the Deno executable that runs the built-in images. */
   readonly denoPath: string;
-  /** Put into every container's environment as SAUROPOD_CONTAINER_OF, so that a sweep finds all of a cluster's. */
+  /** Set as SAUROPOD_CONTAINER_OF in every container's environment, so that cleanup finds all of a cluster's. */
   readonly owner: string;
-  /** Why this machine cannot run containers, with the cure; absent: this runtime was asked for. */
+  /** Why this host cannot run containers, and how to fix that. Absent if this runtime was chosen explicitly. */
   readonly containerObstacle?: string | undefined;
-  /** Images beside those that every node has. */
+  /** Additional built-in images, beyond the standard ones. */
   readonly programs?: readonly Program[];
 }
 
 export type ProcessRuntimeDeps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" | "log">;
 
 /**
- * Containers as child processes of this machine: each a process group with an address of its own in 127/8, its own
- * directory, and no isolation whatever.
+ * Creates a runtime that runs containers as plain child processes, without isolation. Each is a process group with its
+ * own directory and an address in 127.0.0.0/8.
  *
- * A container's directory holds `root/`, which it finds in $SAUROPOD_ROOT, and `exit`, its exit code as its own shell
- * wrote it down.
+ * A container's directory holds `root/`, exposed as $SAUROPOD_ROOT, and `exit`, where its wrapper shell records the
+ * exit code.
  */
 export function createProcessRuntime(config: ProcessRuntimeConfig, deps: ProcessRuntimeDeps): LocalRuntime {
   return new LocalRuntime(config, new ProcessDriver(config, deps), deps);
@@ -53,7 +53,7 @@ class ProcessDriver implements Driver {
   readonly #containerObstacle: string | undefined;
   readonly #deps: ProcessRuntimeDeps;
   readonly #imageHost: ImageHost;
-  /** Sandboxes in which something was started: only those are worth a search for what is left. */
+  /** The sandboxes in which a container was started. Only these are scanned for leftover processes. */
   readonly #used = new Set<string>();
   /** The process groups of the running containers, by sandbox. */
   readonly #groups = new Map<string, Set<number>>();
@@ -76,7 +76,7 @@ class ProcessDriver implements Driver {
     return null;
   }
 
-  /** Processes that left their container's group carry the sandbox's mark all the same. */
+  /** Kills a sandbox's processes by their environment marker, which also finds those that left their group. */
   async endSandbox(sandbox: Readonly<Sandbox>): Promise<void> {
     this.#groups.delete(sandbox.id);
     if (!this.#used.delete(sandbox.id)) return;
@@ -118,7 +118,7 @@ class ProcessDriver implements Driver {
     }
     this.#used.add(instance.sandbox.id);
     void child.stderr.cancel();
-    await saidDot(child.stdout);
+    await waitForStartMarker(child.stdout);
     return this.#handle(instance, await identify(disk, child.pid), child, launch);
   }
 
@@ -156,7 +156,7 @@ class ProcessDriver implements Driver {
     return [];
   }
 
-  /** The built-in images are part of the program. */
+  /** Does nothing, because built-in images cannot be removed. */
   async removeImage(): Promise<void> {}
 
   async #prepare(instance: ContainerInstance): Promise<Launch> {
@@ -175,7 +175,7 @@ class ProcessDriver implements Driver {
     return planLaunch(image, config, `${directory}/root`, marks, this.#deps.disk);
   }
 
-  /** @param child null: an earlier kubelet's */
+  /** Creates the handle of a running container. @param child null if an earlier kubelet started it */
   #handle(instance: ContainerInstance, process: ContainerProcess, child: ChildProcess | null, launch: Launch): Handle {
     const { disk, processes } = this.#deps;
     async function send(name: "SIGTERM" | "SIGKILL" | "SIGSTOP" | "SIGCONT"): Promise<void> {
@@ -195,7 +195,7 @@ class ProcessDriver implements Driver {
         const exitCode = await readExitCode(disk, instance.directory);
         return exitCode === null ? null : { exitCode };
       },
-      // A dead leader's number may be another's by now: of a container that was adopted, the sandbox's end finds the rest.
+      // An adopted container's PID may have been reused, so its leftovers are killed by `endSandbox` instead.
       async sweep() {
         groups.delete(process.pid);
         child?.kill("SIGKILL");
@@ -231,14 +231,14 @@ class ProcessDriver implements Driver {
   }
 }
 
-/** The shell says nothing else: the program's output goes to files. */
-async function saidDot(stdout: ReadableStream<Uint8Array>): Promise<void> {
+/** Waits for the wrapper shell's start marker, its only output. The program's output goes to files. */
+async function waitForStartMarker(stdout: ReadableStream<Uint8Array>): Promise<void> {
   const reader = stdout.getReader();
   await reader.read();
   void reader.cancel();
 }
 
-/** The exit code that the container's shell left, or null. */
+/** Reads the exit code that the container's wrapper shell recorded, or null if there is none. */
 async function readExitCode(disk: Disk, directory: string): Promise<number | null> {
   const text = fromUtf8(await readIfPresent(disk, `${directory}/exit`) ?? new Uint8Array(0)).trim();
   return /^\d{1,3}$/.test(text) ? Number(text) : null;

@@ -3,39 +3,39 @@ import { parseImage } from "../../core/image.ts";
 
 /** A built-in image, with the command that its containers run by default. */
 export interface BuiltInImage {
-  /** The imageID of the status. */
+  /** The `imageID` reported in the container's status. */
   readonly id: string;
-  /** Program and arguments; empty: the spec's `command` has to name one. */
+  /** The program and its arguments. If empty, the spec must set `command`. */
   readonly entrypoint: readonly string[];
-  /** Beside what the spec gives. */
+  /** Default environment variables, in addition to the spec's. */
   readonly env: Readonly<Record<string, string>>;
-  /** Directories that the module imports from; absent: it imports nothing. */
+  /** The directories that the module imports from; absent if it has no imports. */
   readonly sources?: readonly string[];
-  /** As in {@linkcode Program}. */
+  /** See {@linkcode Program.bundle}. */
   readonly bundle?: string | undefined;
-  /** In a container it has the host's programs, a shell among them. */
+  /** Whether its containers also get the host's programs, including a shell. */
   readonly hasHostPrograms?: boolean;
 }
 
-/** A program of ours that a built-in image consists of. Paths are absolute. */
+/** A Sauropod program that is offered as a built-in image. All paths are absolute. */
 export interface Program {
-  /** `sauropod.dev/dns` */
+  /** The image name, such as `sauropod.dev/dns`. */
   readonly repository: string;
   readonly module: string;
-  /** Deno's flags for this program, beside those that every program gets. */
+  /** Additional Deno flags for this program. */
   readonly flags: readonly string[];
-  /** Directories that hold what the module imports. */
+  /** The directories that the module imports from. */
   readonly sources: readonly string[];
-  /** Where the module may have been bundled with its imports. The default is `NAME.bundle.js` beside it. */
+  /** The path of a prebuilt bundle, which need not exist. The default is `NAME.bundle.js` next to the module. */
   readonly bundle?: string | undefined;
 }
 
 export interface ImageHost {
   /** The Deno executable that runs the built-in images. */
   readonly denoPath: string;
-  /** Where it keeps compiled modules: shared, so that a container does not compile them again. */
+  /** Deno's cache of compiled modules, which containers share to avoid recompiling. */
   readonly cacheDirectory: string;
-  /** Images beside those that every node has. */
+  /** Additional built-in images, beyond the standard ones. */
   readonly programs?: readonly Program[];
 }
 
@@ -50,7 +50,7 @@ const denoFlags = [
   "--no-check",
 ];
 
-/** Null when there is no such image. The names are the whole registry of this runtime. */
+/** Looks up a built-in image, or returns null. The process runtime supports no other images. */
 export function builtInImage(image: string, host: ImageHost): BuiltInImage | null {
   const name = parseImage(image);
   if (name === null) return null;

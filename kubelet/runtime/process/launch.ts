@@ -14,10 +14,9 @@ export interface Launch {
 }
 
 /**
- * Runs the program below the shell rather than instead of it, so that the exit code is written down even when no kubelet
- * is there to see it. The empty traps (not ignored signals: those a child would inherit) let the shell outlive a signal to
- * the group and wait for the program. A signal that came before there is one would be lost: a dot says that it is there.
- * $0 is the container's directory.
+ * A shell script that runs the program as its child, so the exit code is recorded even while no kubelet runs. No-op
+ * traps let the shell survive signals to the group; ignoring them instead would be inherited by the child. It prints a
+ * dot once the child exists, because an earlier signal would be lost. $0 is the container's directory.
  */
 const wrapper = `exec 3>&1 >/dev/null 2>&1
 trap : TERM INT HUP QUIT
@@ -26,15 +25,15 @@ code=$?
 printf %s "$code" >"$0/exit"
 exit "$code"`;
 
-/** The arguments that make /bin/sh run `launch` as a container of `directory`. */
+/** Returns the /bin/sh arguments that run `launch` under the wrapper script. */
 export function wrapped(directory: string, launch: Launch): string[] {
   return ["-c", wrapper, directory, launch.program, ...launch.args];
 }
 
 /**
- * Entrypoint, environment and working directory. There is no mount namespace here: the container's own root is a
- * directory, which it finds in $SAUROPOD_ROOT and starts in; its volumes are links in there. An absolute path such as
- * /etc/config means the machine's.
+ * Determines the command, environment and working directory. There is no mount namespace: the container's root is a
+ * directory, exposed as $SAUROPOD_ROOT, with symlinks to its volumes. Absolute paths such as /etc/config refer to the
+ * host.
  */
 export async function planLaunch(
   image: BuiltInImage,
@@ -65,7 +64,7 @@ export async function planLaunch(
   return config.tty ? inTerminal(launch) : launch;
 }
 
-/** `script` gives the program a terminal of its own; without it a container with `tty` has none. */
+/** Wraps a command in script(1), which allocates the pseudoterminal that `tty` requires. */
 export function inTerminal(launch: Launch, size?: { readonly width: number; readonly height: number }): Launch {
   const command = [launch.program, ...launch.args].map(quote).join(" ");
   const before = size === undefined ? "" : `stty rows ${size.height} cols ${size.width} 2>/dev/null; `;
@@ -77,12 +76,12 @@ export function inTerminal(launch: Launch, size?: { readonly width: number; read
   };
 }
 
-/** As one word of a POSIX shell. */
+/** Quotes a string as one POSIX shell word. */
 function quote(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** The words of runc for a program that is not there. */
+/** Resolves a program against PATH. @throws {RuntimeError} with runc's wording if it is not found */
 export async function findProgram(disk: Disk, program: string, path: string, cwd: string): Promise<string> {
   if (program.includes("/")) {
     const absolute = program.startsWith("/") ? program : `${cwd}/${program}`;
@@ -98,7 +97,7 @@ export async function findProgram(disk: Disk, program: string, path: string, cwd
   throw new RuntimeError("start", `exec: "${program}": executable file not found in $PATH`);
 }
 
-/** Makes the container's root: its working directory, and a link at each mount path to the volume's directory. */
+/** Creates the container's root directory, with its working directory and a symlink for each volume mount. */
 export async function prepareRoot(
   root: string,
   config: ContainerConfig,

@@ -5,7 +5,7 @@ import type { RestClient } from "../../../client/mod.ts";
 import { find } from "../sources.ts";
 import type { Plugin } from "./plugins.ts";
 
-/** Writes a node's drivers into its CSINode, and before that their topology into its labels. */
+/** Publishes the node's CSI drivers: first their topology as Node labels, then the CSINode object. */
 export async function announcePlugins(client: RestClient, name: string, plugins: readonly Plugin[]): Promise<void> {
   const { uid = "", labels: present = {}, annotations: marks = {} } = (await client.get<Node>(nodes, name)).metadata ??
     {};

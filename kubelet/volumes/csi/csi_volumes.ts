@@ -16,7 +16,7 @@ import { idOf, pathsOf, type Publication, type Records } from "./records.ts";
 
 export interface CsiVolumesDeps extends Pick<Platform, "disk" | "clock" | "timers" | "log"> {
   readonly nodeName: string;
-  /** The worker's directory for drivers. */
+  /** The worker's directory for CSI drivers. */
   readonly root: string;
   readonly hasOwners: boolean;
   readonly client: RestClient;
@@ -28,24 +28,24 @@ export interface CsiVolumesDeps extends Pick<Platform, "disk" | "clock" | "timer
 }
 
 /**
- * The volumes that drivers bring into this node's pods. A driver gets one call at a time for a volume. Only the records
- * outlive the kubelet: the next one stages and publishes again, which also mends what a reboot has unmounted.
+ * Manages the CSI volumes of this node's pods, with at most one driver call per volume at a time. Only the records are
+ * persisted: a restarted kubelet stages and publishes again, which also restores mounts after a reboot.
  */
 export class CsiVolumes {
   readonly #deps: CsiVolumesDeps;
   readonly #mutex = new KeyedMutex();
-  /** Unique names. */
+  /** The unique names of the staged volumes. */
   readonly #staged = new Set<string>();
   /** The published volumes, by the ID of their record. */
   readonly #published = new Map<string, Use>();
-  /** Ids that are being tended or released in the background. */
+  /** The record IDs that are being refreshed or released in the background. */
   readonly #busy = new Set<string>();
 
   constructor(deps: CsiVolumesDeps) {
     this.#deps = deps;
   }
 
-  /** @return where the volume is on the machine @throws VolumeError */
+  /** Stages and publishes a volume. @return its path on the host @throws VolumeError */
   async setUp(wanted: WantedVolume): Promise<string> {
     const { pod, name, spec: { csi: { driver, volumeHandle }, claimRef } } = wanted;
     const publication = this.#deps.records.placed({
@@ -64,7 +64,7 @@ export class CsiVolumes {
     return this.#deps.root + pathsOf(publication).target;
   }
 
-  /** Takes a pod's volumes back, once none of its containers runs. @throws while a driver has not done its part */
+  /** Unpublishes a pod's volumes after its containers have stopped. @throws if a driver call fails */
   async release(podUid: string): Promise<void> {
     const own = this.#deps.records.all().filter((each) => each.podUid === podUid);
     const outcomes = await Promise.allSettled(
@@ -74,9 +74,9 @@ export class CsiVolumes {
   }
 
   /**
-   * Begins what no pod's start or end asks for: expansion, publishing again, and releasing after pods that went while no
-   * kubelet ran. It waits for no driver.
-   * @param inUse as the Node shows it
+   * Starts background work without waiting for it: expansion, republishing, and releasing the volumes of pods that were
+   * deleted while no kubelet ran.
+   * @param inUse the Node's current `status.volumesInUse`
    */
   async maintain(hasPod: (uid: string) => boolean, inUse: readonly string[]): Promise<void> {
     for (const publication of this.#deps.records.all()) {
@@ -125,7 +125,7 @@ export class CsiVolumes {
       await stage(client, plugin, use).catch(failing(name, "MountDevice"));
       this.#staged.add(uniqueVolumeName(publication));
     }
-    // The target itself is the driver's to make.
+    // Create only the parent, because the driver creates the target path.
     await disk.mkdir(root + paths.home);
     await publish(client, plugin, use);
     if (hasOwners && takesGroup(plugin, use)) await giveToPod(disk, root + paths.target, wanted.pod);
@@ -133,7 +133,10 @@ export class CsiVolumes {
     await this.#expand(use);
   }
 
-  /** One version of the Node must show the volume attached and in use: from then on the controller leaves it attached. */
+  /**
+   * Waits for the volume to be attached, and marks it in use. One version of the Node must show both, because only then
+   * is the controller certain not to detach it.
+   */
   async #claimAttached(publication: Publication): Promise<Readonly<Record<string, string>>> {
     const { client, nodeName, records, timers, signal } = this.#deps;
     const shows = ({ status }: Node) =>
@@ -163,7 +166,7 @@ export class CsiVolumes {
     if (use.terms.requiresRepublish === true) await publish(this.#deps.client, plugin, use);
   }
 
-  /** A volume that cannot grow is still good to use. */
+  /** Expands a volume if that is pending. A failure only emits an event, because the volume remains usable. */
   async #expand(use: Use): Promise<void> {
     const { client, plugins, clock, recordEvent, nodeName } = this.#deps;
     try {
@@ -202,11 +205,11 @@ export class CsiVolumes {
     if (publication.isAttached) await this.#reportInUse();
   }
 
-  /** Never recursive: if a driver has left the volume mounted, what lies there is somebody's data. */
+  /** Removes directories non-recursively, so that no data is deleted if a driver left the volume mounted. */
   async #removeEmpty(path: string, upTo: string): Promise<void> {
     const { disk, root } = this.#deps;
     await disk.remove(root + path);
-    // These may hold the pod's other volumes.
+    // Parent directories may still contain the pod's other volumes.
     for (let above = parentOf(path); above.startsWith(upTo); above = parentOf(above)) {
       await disk.remove(root + above).catch(() => {});
     }
@@ -222,7 +225,7 @@ export class CsiVolumes {
     return [...new Set(this.#deps.records.all().filter(({ isAttached }) => isAttached).map(uniqueVolumeName))].sort();
   }
 
-  /** Updates are serialised, so that an older list never replaces a newer one. */
+  /** Writes `status.volumesInUse`. Updates are serialized, so an older list never replaces a newer one. */
   #reportInUse(): Promise<Node> {
     return this.#mutex.run("", () => {
       const inUse = this.#inUse();

@@ -5,12 +5,12 @@ import { Records } from "./records.ts";
 
 export type { ConnectCsi } from "./plugins.ts";
 
-/** A node's side of the Container Storage Interface. */
+/** The node side of the Container Storage Interface. */
 export interface NodeCsi {
-  /** The worker's directory for drivers. It lies apart from pods' own directories, which are removed with all in them. */
+  /** The worker's directory for CSI drivers. It is separate from pod directories, which are removed recursively. */
   readonly root: string;
   readonly volumes: CsiVolumes;
-  /** Call when the Node is registered. */
+  /** Starts driver discovery. Call it after the Node is registered. */
   start(): Promise<void>;
   stop(): void;
 }

@@ -18,30 +18,30 @@ export type ConnectCsi = (socket: string, onLost: () => void) => CsiConnection;
 export interface Plugin extends Csi {
   readonly name: string;
   readonly nodeId: string;
-  /** 0: no bound. */
+  /** 0 means no limit. */
   readonly maxVolumes: number;
   readonly topology: Readonly<Record<string, string>>;
-  /** The worker's directory for drivers, as this one sees it. */
+  /** The worker's directory for CSI drivers, as a path that this driver can use. */
   readonly root: string;
   readonly can: (ability: keyof typeof nodeAbility) => boolean;
 }
 
 export interface PluginsDeps extends Pick<Platform, "clock" | "disk" | "timers" | "log"> {
   readonly connect: ConnectCsi;
-  /** Tells the API of all drivers that there are now. */
+  /** Publishes the current set of drivers to the API server. */
   readonly announce: (plugins: readonly Plugin[]) => Promise<void>;
   readonly warn: (reason: string, message: string) => void;
 }
 
 interface Socket {
   readonly connections: CsiConnection[];
-  /** Kept while its process is away: a driver that restarts is still the node's. */
+  /** Kept while the driver is disconnected, so that it stays registered across a restart. */
   plugin?: Plugin;
   isCurrent: boolean;
   complaint?: string;
 }
 
-/** The drivers whose sockets lie in `plugins_registry`: that of a registrar, or the driver's own. */
+/** Discovers and registers the CSI drivers whose own or registrar's socket is in `plugins_registry`. */
 export class Plugins {
   readonly #root: string;
   readonly #deps: PluginsDeps;
@@ -55,11 +55,11 @@ export class Plugins {
     this.#deps = deps;
   }
 
-  /** Waits for no driver. */
+  /** Starts discovery in the background. */
   async start(): Promise<void> {
     const { disk } = this.#deps;
     for (const name of driverDirectories) await disk.mkdir(`${this.#root}/${name}`);
-    void this.#look();
+    void this.#poll();
   }
 
   stop(): void {
@@ -68,28 +68,28 @@ export class Plugins {
     for (const socket of this.#sockets.values()) closeConnections(socket);
   }
 
-  /** @throws Error in upstream's words */
+  /** Returns a registered driver. @throws Error with upstream's message if there is none */
   named(name: string): Plugin {
     const found = this.#all().find((plugin) => plugin.name === name);
     if (found === undefined) throw new Error(`driver name ${name} not found in the list of registered CSI drivers`);
     return found;
   }
 
-  /** Returns one plug-in for each driver. If a driver has two sockets, the one that answers counts. */
+  /** Returns one plug-in per driver. If a driver has two sockets, the connected one wins. */
   #all(...newer: Plugin[]): Plugin[] {
     const sockets = [...this.#sockets.values()].sort((a, b) => Number(a.isCurrent) - Number(b.isCurrent));
     const plugins = [...sockets.flatMap(({ plugin }) => plugin ?? []), ...newer];
     return [...new Map(plugins.map((plugin) => [plugin.name, plugin])).values()];
   }
 
-  /** Polled, because Deno's watch says nothing of a new link that leads out of the directory. */
-  async #look(): Promise<void> {
+  /** Scans for sockets periodically, because Deno's watcher misses new symlinks that point outside the directory. */
+  async #poll(): Promise<void> {
     const { clock, log, timers } = this.#deps;
     await this.#scan().catch((error) => {
       if (!this.#stopped) log.warn("failed to register CSI drivers, will retry", { error: String(error) });
     });
     if (this.#stopped) return;
-    this.#timer = timers.schedule(alignedDelayMs(clock.now(), limits.pluginPollMs), () => void this.#look());
+    this.#timer = timers.schedule(alignedDelayMs(clock.now(), limits.pluginPollMs), () => void this.#poll());
   }
 
   async #scan(): Promise<void> {
@@ -150,7 +150,7 @@ export class Plugins {
           root: endpoint === named ? this.#root : usualRoot,
         });
       } catch (error) {
-        // A registrar ends at this news, often before it has answered.
+        // A registrar exits on this error, often before it has responded.
         await found.call("NotifyRegistrationStatus", { error: describeFailure(error) }).catch(() => {});
         throw error;
       }

@@ -1,4 +1,4 @@
-/** The calls that bring a volume into a pod. Each may be repeated. */
+/** The idempotent CSI calls that stage, publish and expand a volume. */
 import { claimConditions, volumeUse } from "../../../api/csi.ts";
 import type {
   CSIDriverSpec,
@@ -18,7 +18,7 @@ import type { Tokens } from "../tokens.ts";
 import type { Plugin } from "./plugins.ts";
 import { pathsOf, type Publication } from "./records.ts";
 
-/** A CSI volume that a pod asks for. An inline volume is described as a PersistentVolume would be. */
+/** A CSI volume that a pod requests. An inline volume is represented as a PersistentVolume spec. */
 export interface WantedVolume {
   readonly pod: Readonly<Pod>;
   readonly name: string;
@@ -65,7 +65,7 @@ export async function stage(client: RestClient, plugin: Plugin, use: Use): Promi
 
 export async function publish(client: RestClient, plugin: Plugin, use: Use): Promise<void> {
   const { pod, spec: { csi }, terms, publication } = use;
-  // After the volume's attributes, which a pod's author may have written: drivers go by these to tell who asks.
+  // These keys override the user-supplied volume attributes, because drivers trust them to identify the pod.
   const identity = terms.podInfoOnMount !== true ? {} : {
     [`${prefix}pod.name`]: pod.metadata?.name ?? "",
     [`${prefix}pod.namespace`]: pod.metadata?.namespace ?? "",
@@ -93,7 +93,7 @@ async function tokensFor({ pod, terms: { tokenRequests = [] }, tokens }: Use): P
   return found.length === 0 ? {} : { [`${prefix}serviceAccount.tokens`]: JSON.stringify(Object.fromEntries(found)) };
 }
 
-/** Whether the kubelet gives the volume's files to the pod's `fsGroup`. */
+/** Returns whether the kubelet must apply the pod's `fsGroup` to the volume's files. */
 export function takesGroup(plugin: Plugin, { spec, terms, readOnly }: Use): boolean {
   if (readOnly || spec.volumeMode === "Block" || plugin.can("mountGroup") || terms.fsGroupPolicy === "None") {
     return false;
@@ -102,13 +102,13 @@ export function takesGroup(plugin: Plugin, { spec, terms, readOnly }: Use): bool
   return (spec.csi.fsType ?? "") !== "" && (spec.accessModes ?? []).some((mode) => mode.startsWith("ReadWriteOnce"));
 }
 
-/** The node's half of an expansion, when the claim waits for it. @return whether the volume has grown */
+/** Performs the node side of a pending volume expansion. @return whether the volume was expanded */
 export async function expand(client: RestClient, plugin: Plugin, use: Use, now: number): Promise<boolean> {
   const { name = "", namespace = "" } = use.spec.claimRef ?? {};
   if (use.publication.isInline || use.readOnly) return false;
   let claim = await client.get<PersistentVolumeClaim>(persistentVolumeClaims, name, namespace);
   const state = claim.status?.allocatedResourceStatuses?.["storage"];
-  // Older resizers set the condition alone.
+  // Older external resizers set only the condition.
   const isPending = state === undefined
     ? claim.status?.conditions?.some(({ type }) => type === "FileSystemResizePending")
     : state === "NodeResizePending" || state === "NodeResizeInProgress";

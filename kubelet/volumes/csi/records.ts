@@ -3,7 +3,7 @@ import { digestOf } from "../../../platform/csi/mod.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import { listIfPresent } from "../../files.ts";
 
-/** One volume in one pod: all that it takes to undo that when pod, claim and volume are gone from the API. */
+/** One volume published to one pod, with all that is needed to unpublish it after the API objects are deleted. */
 export interface Publication {
   readonly podUid: string;
   /** The name of the PersistentVolume, or of an inline volume in the pod's spec. */
@@ -13,13 +13,14 @@ export interface Publication {
   readonly isInline: boolean;
   readonly isAttached: boolean;
   /**
-   * Before the name in its path. Drivers compare that part with the pod's spec, so it is "" unless an inline volume and a
-   * PersistentVolume of one pod have the same name. Absent in records up to 9da5d0b: `inline~` for inline volumes.
+   * A prefix for the name in the mount path. Drivers compare that name with the pod's spec, so it is "" unless a pod
+   * has an inline volume and a PersistentVolume with the same name. Records up to release 9da5d0b lack it, and use
+   * `inline~` for inline volumes.
    */
   readonly prefix?: string;
 }
 
-/** Below the worker's directory for drivers, as upstream names them: some drivers read these paths. */
+/** Returns a volume's paths within the CSI directory. They follow upstream's layout, which some drivers parse. */
 export function pathsOf({ podUid, name, driver, volumeHandle, isInline, prefix }: Publication) {
   const home = `/pods/${podUid}/volumes/kubernetes.io~csi/${prefix ?? (isInline ? "inline~" : "")}${name}`;
   return {
@@ -34,8 +35,8 @@ export function idOf({ podUid, name, isInline }: Publication): string {
 }
 
 /**
- * The record of volumes that drivers may have been asked to publish. An entry is on the disk before the first call, and
- * until the last has succeeded.
+ * Persists the volumes that may be published. A record is written before the first driver call, and removed after the
+ * last one succeeds.
  */
 export class Records {
   readonly #disk: Disk;
@@ -47,7 +48,7 @@ export class Records {
     this.#directory = directory;
   }
 
-  /** @param onDamaged one such file must not keep the node's pods from running */
+  /** Loads the records. @param onDamaged called for each corrupt file, which is skipped so that pods can still run */
   async load(onDamaged: (path: string) => void): Promise<void> {
     for (const name of await listIfPresent(this.#disk, this.#directory)) {
       if (!name.endsWith(".json")) continue;
@@ -66,7 +67,7 @@ export class Records {
     return [...this.#byId.values()];
   }
 
-  /** `publication` with the path that it has been given, or a free one. */
+  /** Returns `publication` with its recorded path prefix, or with a new one that avoids a collision. */
   placed(publication: Publication): Publication {
     const known = this.#byId.get(idOf(publication));
     if (known !== undefined) return known.prefix === undefined ? publication : { ...publication, prefix: known.prefix };
