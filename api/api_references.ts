@@ -2,8 +2,8 @@ import type { Pod, PodSpec, Volume, VolumeProjection } from "./gen/types.ts";
 import { record } from "./json_value.ts";
 import { allContainers } from "./pods.ts";
 
-/** Volumes that a node can make without asking the API. */
-const independent: ReadonlySet<string> = new Set([
+/** Volume types that a kubelet can set up without reading any API object. */
+const standaloneVolumeTypes: ReadonlySet<string> = new Set([
   "awsElasticBlockStore",
   "azureDisk",
   "cephfs",
@@ -28,7 +28,7 @@ const independent: ReadonlySet<string> = new Set([
   "vsphereVolume",
 ]);
 
-const referring: Readonly<Record<string, string>> = {
+const resourcesByVolumeType: Readonly<Record<string, string>> = {
   csi: "csidrivers (via CSI volumes)",
   glusterfs: "endpoints (via glusterFS volumes)",
   persistentVolumeClaim: "persistentvolumeclaims",
@@ -36,8 +36,8 @@ const referring: Readonly<Record<string, string>> = {
 };
 
 /**
- * Names the kind of API object that a pod refers to, in upstream's words, or returns null. A static pod may refer to
- * none.
+ * Returns the kind of API object that a pod refers to, worded as upstream does, or null. Static pods must not refer to
+ * any.
  * @see HasAPIObjectReference of kubernetes/pkg/api/pod
  */
 export function apiObjectReference({ spec }: Readonly<Pod>): string | null {
@@ -62,9 +62,9 @@ function ofVolume(volume: Readonly<Volume>): string | null {
   if (source === "projected") {
     return (volume.projected?.sources ?? []).map(ofProjection).find((it) => it !== null) ?? null;
   }
-  // One without any source is an emptyDir.
-  if (source === "" || independent.has(source)) return null;
-  return referring[source] ?? source;
+  // A volume without a source defaults to emptyDir.
+  if (source === "" || standaloneVolumeTypes.has(source)) return null;
+  return resourcesByVolumeType[source] ?? source;
 }
 
 function ofProjection(source: Readonly<VolumeProjection>): string | null {

@@ -23,12 +23,12 @@ type Written = Record<string, unknown>;
 
 const zero = "0";
 
-/** `make` of a structure; what is none stays as it is. */
-function part(value: unknown, make: (value: Json) => Written): unknown {
+/** Applies `make` if `value` is an object, and returns any other value unchanged. */
+function mapRecord(value: unknown, make: (value: Json) => Written): unknown {
   return isRecord(value) ? make(value) : value;
 }
 
-function written<T>(value: T | undefined, make: (value: T) => Written): Written | undefined {
+function mapDefined<T>(value: T | undefined, make: (value: T) => Written): Written | undefined {
   return value === undefined ? undefined : make(value);
 }
 
@@ -37,64 +37,64 @@ function reference(it: Partial<V2CrossVersionObjectReference> = {}): Written {
 }
 
 // Objects need not have been validated: any field may be missing, whatever its type says.
-const named = (it: Partial<V2MetricIdentifier> | undefined): Partial<V2MetricIdentifier> => it ?? {};
-const aim = (it: Partial<V2MetricTarget> | undefined): Partial<V2MetricTarget> => it ?? {};
-const measured = (it: Partial<V2MetricValueStatus> | undefined): Partial<V2MetricValueStatus> => it ?? {};
+const identifierOrEmpty = (it: Partial<V2MetricIdentifier> | undefined): Partial<V2MetricIdentifier> => it ?? {};
+const targetOrEmpty = (it: Partial<V2MetricTarget> | undefined): Partial<V2MetricTarget> => it ?? {};
+const valueOrEmpty = (it: Partial<V2MetricValueStatus> | undefined): Partial<V2MetricValueStatus> => it ?? {};
 
 export function oldMetric({ type, object, pods, resource, containerResource, external }: V2MetricSpec): Written {
   return {
     type,
-    object: written(object, ({ describedObject, metric, target }) => ({
+    object: mapDefined(object, ({ describedObject, metric, target }) => ({
       target: reference(describedObject),
-      metricName: named(metric).name ?? "",
-      targetValue: aim(target).value ?? zero,
-      selector: named(metric).selector,
-      averageValue: aim(target).averageValue,
+      metricName: identifierOrEmpty(metric).name ?? "",
+      targetValue: targetOrEmpty(target).value ?? zero,
+      selector: identifierOrEmpty(metric).selector,
+      averageValue: targetOrEmpty(target).averageValue,
     })),
-    pods: written(pods, ({ metric, target }) => ({
-      metricName: named(metric).name ?? "",
-      targetAverageValue: aim(target).averageValue ?? zero,
-      selector: named(metric).selector,
+    pods: mapDefined(pods, ({ metric, target }) => ({
+      metricName: identifierOrEmpty(metric).name ?? "",
+      targetAverageValue: targetOrEmpty(target).averageValue ?? zero,
+      selector: identifierOrEmpty(metric).selector,
     })),
-    resource: written(resource, (it) => ({ name: it.name ?? "", ...oldTarget(it.target) })),
-    containerResource: written(containerResource, (it) => ({
+    resource: mapDefined(resource, (it) => ({ name: it.name ?? "", ...oldTarget(it.target) })),
+    containerResource: mapDefined(containerResource, (it) => ({
       name: it.name ?? "",
       ...oldTarget(it.target),
       container: it.container ?? "",
     })),
-    external: written(external, ({ metric, target }) => ({
-      metricName: named(metric).name ?? "",
-      metricSelector: named(metric).selector,
-      targetValue: aim(target).value,
-      targetAverageValue: aim(target).averageValue,
+    external: mapDefined(external, ({ metric, target }) => ({
+      metricName: identifierOrEmpty(metric).name ?? "",
+      metricSelector: identifierOrEmpty(metric).selector,
+      targetValue: targetOrEmpty(target).value,
+      targetAverageValue: targetOrEmpty(target).averageValue,
     })),
   };
 }
 
 function oldTarget(target: V2MetricTarget | undefined): Written {
-  const { averageUtilization, averageValue } = aim(target);
+  const { averageUtilization, averageValue } = targetOrEmpty(target);
   return { targetAverageUtilization: averageUtilization, targetAverageValue: averageValue };
 }
 
 export function newMetric(metric: Json): Written {
   return {
     type: metric["type"],
-    object: part(metric["object"], (it) => ({
+    object: mapRecord(metric["object"], (it) => ({
       describedObject: it["target"] ?? {},
       metric: { name: it["metricName"], selector: it["selector"] },
       target: objectTarget(it["targetValue"], it["averageValue"]),
     })),
-    pods: part(metric["pods"], (it) => ({
+    pods: mapRecord(metric["pods"], (it) => ({
       metric: { name: it["metricName"], selector: it["selector"] },
       target: { type: "AverageValue", averageValue: it["targetAverageValue"] ?? zero },
     })),
-    resource: part(metric["resource"], (it) => ({ name: it["name"], target: newTarget(it) })),
-    containerResource: part(metric["containerResource"], (it) => ({
+    resource: mapRecord(metric["resource"], (it) => ({ name: it["name"], target: newTarget(it) })),
+    containerResource: mapRecord(metric["containerResource"], (it) => ({
       name: it["name"],
       container: it["container"],
       target: newTarget(it),
     })),
-    external: part(metric["external"], (it) => ({
+    external: mapRecord(metric["external"], (it) => ({
       metric: { name: it["metricName"], selector: it["metricSelector"] },
       target: {
         type: isSet(it["targetValue"]) ? "Value" : "AverageValue",
@@ -106,8 +106,8 @@ export function newMetric(metric: Json): Written {
 }
 
 /**
- * For a target with only an average, the annotation has a value of 0, because that field cannot be empty. Upstream
- * takes it for a value, and then refuses the autoscaler when it is written through autoscaling/v1.
+ * Converts an object metric's target. For an average-only target the annotation holds a placeholder value of 0, which
+ * is dropped here. Upstream keeps it, and then rejects writes through autoscaling/v1.
  */
 function objectTarget(value: unknown, averageValue: unknown): Written {
   if (!isSet(averageValue)) return { type: "Value", value: value ?? zero };
@@ -129,57 +129,57 @@ export function oldMetricStatus(status: V2MetricStatus): Written {
   const { type, object, pods, resource, containerResource, external } = status;
   return {
     type,
-    object: written(object, ({ describedObject, metric, current }) => ({
+    object: mapDefined(object, ({ describedObject, metric, current }) => ({
       target: reference(describedObject),
-      metricName: named(metric).name ?? "",
-      currentValue: measured(current).value ?? zero,
-      selector: named(metric).selector,
-      averageValue: measured(current).averageValue,
+      metricName: identifierOrEmpty(metric).name ?? "",
+      currentValue: valueOrEmpty(current).value ?? zero,
+      selector: identifierOrEmpty(metric).selector,
+      averageValue: valueOrEmpty(current).averageValue,
     })),
-    pods: written(pods, ({ metric, current }) => ({
-      metricName: named(metric).name ?? "",
-      currentAverageValue: measured(current).averageValue ?? zero,
-      selector: named(metric).selector,
+    pods: mapDefined(pods, ({ metric, current }) => ({
+      metricName: identifierOrEmpty(metric).name ?? "",
+      currentAverageValue: valueOrEmpty(current).averageValue ?? zero,
+      selector: identifierOrEmpty(metric).selector,
     })),
-    resource: written(resource, (it) => ({ name: it.name ?? "", ...oldCurrent(it.current) })),
-    containerResource: written(containerResource, (it) => ({
+    resource: mapDefined(resource, (it) => ({ name: it.name ?? "", ...oldCurrent(it.current) })),
+    containerResource: mapDefined(containerResource, (it) => ({
       name: it.name ?? "",
       ...oldCurrent(it.current),
       container: it.container ?? "",
     })),
-    external: written(external, ({ metric, current }) => ({
-      metricName: named(metric).name ?? "",
-      metricSelector: named(metric).selector,
-      currentValue: measured(current).value ?? zero,
-      currentAverageValue: measured(current).averageValue,
+    external: mapDefined(external, ({ metric, current }) => ({
+      metricName: identifierOrEmpty(metric).name ?? "",
+      metricSelector: identifierOrEmpty(metric).selector,
+      currentValue: valueOrEmpty(current).value ?? zero,
+      currentAverageValue: valueOrEmpty(current).averageValue,
     })),
   };
 }
 
 function oldCurrent(current: V2MetricValueStatus | undefined): Written {
-  const { averageUtilization, averageValue = zero } = measured(current);
+  const { averageUtilization, averageValue = zero } = valueOrEmpty(current);
   return { currentAverageUtilization: averageUtilization, currentAverageValue: averageValue };
 }
 
 export function newMetricStatus(status: Json): Written {
   return {
     type: status["type"],
-    object: part(status["object"], (it) => ({
+    object: mapRecord(status["object"], (it) => ({
       describedObject: it["target"] ?? {},
       metric: { name: it["metricName"], selector: it["selector"] },
       current: { value: it["currentValue"] ?? zero, averageValue: it["averageValue"] },
     })),
-    pods: part(status["pods"], (it) => ({
+    pods: mapRecord(status["pods"], (it) => ({
       metric: { name: it["metricName"], selector: it["selector"] },
       current: { averageValue: it["currentAverageValue"] ?? zero },
     })),
-    resource: part(status["resource"], (it) => ({ name: it["name"], current: newCurrent(it) })),
-    containerResource: part(status["containerResource"], (it) => ({
+    resource: mapRecord(status["resource"], (it) => ({ name: it["name"], current: newCurrent(it) })),
+    containerResource: mapRecord(status["containerResource"], (it) => ({
       name: it["name"],
       container: it["container"],
       current: newCurrent(it),
     })),
-    external: part(status["external"], (it) => ({
+    external: mapRecord(status["external"], (it) => ({
       metric: { name: it["metricName"], selector: it["metricSelector"] },
       current: { value: it["currentValue"] ?? zero, averageValue: it["currentAverageValue"] },
     })),
@@ -217,8 +217,8 @@ function oldRules(rules: V2HPAScalingRules | undefined): Written | null {
 
 export function newBehavior(behavior: Json): Written {
   return {
-    scaleUp: part(field(behavior, "scaleUp"), newRules),
-    scaleDown: part(field(behavior, "scaleDown"), newRules),
+    scaleUp: mapRecord(field(behavior, "scaleUp"), newRules),
+    scaleDown: mapRecord(field(behavior, "scaleDown"), newRules),
   };
 }
 
@@ -227,7 +227,7 @@ function newRules(rules: Json): Written {
   return {
     stabilizationWindowSeconds: field(rules, "stabilizationWindowSeconds"),
     selectPolicy: field(rules, "selectPolicy"),
-    policies: Array.isArray(policies) ? policies.map((policy: unknown) => part(policy, newPolicy)) : policies,
+    policies: Array.isArray(policies) ? policies.map((policy: unknown) => mapRecord(policy, newPolicy)) : policies,
     tolerance: field(rules, "tolerance"),
   };
 }
@@ -240,7 +240,7 @@ function newPolicy(policy: Json): Written {
   };
 }
 
-/** Go reads `scaleUp` and `ScaleUp` alike. */
+/** Reads a field under either capitalization (`ScaleUp` or `scaleUp`), as Go's JSON decoder does. */
 function field(from: Json, name: string): unknown {
   return from[name.charAt(0).toUpperCase() + name.slice(1)] ?? from[name];
 }

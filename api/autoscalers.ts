@@ -1,7 +1,7 @@
 /**
- * One HorizontalPodAutoscaler has two faces: that of autoscaling/v2, as it is stored, and that of autoscaling/v1, which
- * knows the utilization of the CPU alone and carries the rest in annotations. Pure; neither face is changed, both share
- * what they are made of.
+ * Converts a HorizontalPodAutoscaler between autoscaling/v2 (the storage version) and autoscaling/v1, which has a field
+ * only for CPU utilization and keeps the rest in annotations. Inputs are not modified, but results share parts with
+ * them.
  * @see kubernetes pkg/apis/autoscaling/v1/conversion.go
  */
 import { tryParseJson } from "../base/json.ts";
@@ -35,24 +35,24 @@ export const defaultCpuPercent = 80;
 
 const v2 = "io.k8s.api.autoscaling.v2.";
 const prefix = "autoscaling.alpha.kubernetes.io/";
-const kept = {
+const v1Annotations = {
   metrics: `${prefix}metrics`,
   behavior: `${prefix}behavior`,
   currentMetrics: `${prefix}current-metrics`,
   conditions: `${prefix}conditions`,
 } as const;
-const keptNames: ReadonlySet<string> = new Set(Object.values(kept));
+const v1AnnotationNames: ReadonlySet<string> = new Set(Object.values(v1Annotations));
 
 type Annotations = Readonly<Record<string, string>>;
 
-/** An autoscaler of autoscaling/v1 as it is stored. Annotations that cannot be read say nothing. */
+/** Converts an autoscaler from autoscaling/v1 to v2. Malformed annotations are ignored. */
 export function storedAutoscaler(scaler: Readonly<HorizontalPodAutoscaler>): V2HorizontalPodAutoscaler {
   const { metadata, spec, status } = scaler;
   const annotations = metadata?.annotations ?? {};
   const { targetCPUUtilizationPercentage: percent, ...common }: Partial<HorizontalPodAutoscalerSpec> = spec ?? {};
   const behavior = readBehavior(annotations);
   const metrics = [
-    ...readList<V2MetricSpec>(annotations, kept.metrics, newMetric, "MetricSpec") ?? [],
+    ...readList<V2MetricSpec>(annotations, v1Annotations.metrics, newMetric, "MetricSpec") ?? [],
     ...(percent === undefined ? [] : [cpuMetric(percent)]),
   ];
   const newStatus = storedStatus(status, annotations);
@@ -70,7 +70,7 @@ export function storedAutoscaler(scaler: Readonly<HorizontalPodAutoscaler>): V2H
   };
 }
 
-/** A stored autoscaler as autoscaling/v1 shows it. */
+/** Converts a stored autoscaler to autoscaling/v1. */
 export function firstVersionAutoscaler(scaler: Readonly<V2HorizontalPodAutoscaler>): HorizontalPodAutoscaler {
   const { metadata, spec, status } = scaler;
   const { metrics = [], behavior, ...common }: Partial<V2HorizontalPodAutoscalerSpec> = spec ?? {};
@@ -78,10 +78,12 @@ export function firstVersionAutoscaler(scaler: Readonly<V2HorizontalPodAutoscale
   const others = metrics.filter((metric) => !isCpu(metric));
   const { currentMetrics = [], conditions = [] }: Partial<V2HorizontalPodAutoscalerStatus> = status ?? {};
   const added: Record<string, string> = {};
-  if (others.length > 0) added[kept.metrics] = JSON.stringify(others.map(oldMetric));
-  if (currentMetrics.length > 0) added[kept.currentMetrics] = JSON.stringify(currentMetrics.map(oldMetricStatus));
-  if (behavior !== undefined) added[kept.behavior] = JSON.stringify(oldBehavior(behavior));
-  if (conditions.length > 0) added[kept.conditions] = JSON.stringify(oldConditions(conditions));
+  if (others.length > 0) added[v1Annotations.metrics] = JSON.stringify(others.map(oldMetric));
+  if (currentMetrics.length > 0) {
+    added[v1Annotations.currentMetrics] = JSON.stringify(currentMetrics.map(oldMetricStatus));
+  }
+  if (behavior !== undefined) added[v1Annotations.behavior] = JSON.stringify(oldBehavior(behavior));
+  if (conditions.length > 0) added[v1Annotations.conditions] = JSON.stringify(oldConditions(conditions));
   return {
     apiVersion: "autoscaling/v1",
     kind: "HorizontalPodAutoscaler",
@@ -95,14 +97,14 @@ export function firstVersionAutoscaler(scaler: Readonly<V2HorizontalPodAutoscale
   };
 }
 
-/** Without what the older version keeps there: the stored one has fields for it. */
+/** Removes the annotations in which autoscaling/v1 carries v2 fields. */
 export function withoutKeptAnnotations(metadata: ObjectMeta | undefined): ObjectMeta | undefined {
   return withAnnotations(metadata, {}).metadata;
 }
 
 function withAnnotations(metadata: ObjectMeta | undefined, added: Annotations): { metadata?: ObjectMeta } {
   const before = Object.entries(metadata?.annotations ?? {});
-  const own = before.filter(([name]) => !keptNames.has(name));
+  const own = before.filter(([name]) => !v1AnnotationNames.has(name));
   const names = Object.keys(added);
   if (own.length === before.length && names.length === 0) return metadata === undefined ? {} : { metadata };
   const { annotations: _annotations, ...others } = metadata ?? {};
@@ -110,7 +112,7 @@ function withAnnotations(metadata: ObjectMeta | undefined, added: Annotations): 
   return { metadata: { ...others, annotations: { ...Object.fromEntries(own), ...added } } };
 }
 
-/** The metric for which autoscaling/v1 has a field. */
+/** Returns whether the metric is CPU utilization, the only one with a field in autoscaling/v1. */
 function isCpu({ type, resource }: V2MetricSpec): boolean {
   return type === "Resource" && resource?.name === "cpu" && resource.target?.averageUtilization !== undefined;
 }
@@ -137,12 +139,13 @@ function storedStatus(
   status: HorizontalPodAutoscalerStatus | undefined,
   annotations: Annotations,
 ): V2HorizontalPodAutoscalerStatus | undefined {
-  // The annotation has the raw value too.
-  const currentMetrics = readList<V2MetricStatus>(annotations, kept.currentMetrics, newMetricStatus, "MetricStatus") ??
-    usedCpu(status?.currentCPUUtilizationPercentage);
+  // Prefer the annotation, which includes the raw value as well as the percentage.
+  const currentMetrics =
+    readList<V2MetricStatus>(annotations, v1Annotations.currentMetrics, newMetricStatus, "MetricStatus") ??
+      usedCpu(status?.currentCPUUtilizationPercentage);
   const conditions = readList<V2HorizontalPodAutoscalerCondition>(
     annotations,
-    kept.conditions,
+    v1Annotations.conditions,
     (condition) => condition,
     "HorizontalPodAutoscalerCondition",
   ) ?? [];
@@ -164,13 +167,13 @@ function usedCpu(averageUtilization: number | undefined): V2MetricStatus[] {
 }
 
 function readBehavior(annotations: Annotations): V2HorizontalPodAutoscalerBehavior | undefined {
-  const value = parsed(annotations, kept.behavior);
+  const value = parsed(annotations, v1Annotations.behavior);
   if (!isRecord(value)) return undefined;
-  const behavior = typed<V2HorizontalPodAutoscalerBehavior>(newBehavior(value), "HorizontalPodAutoscalerBehavior");
+  const behavior = tryDecode<V2HorizontalPodAutoscalerBehavior>(newBehavior(value), "HorizontalPodAutoscalerBehavior");
   return behavior === null || Object.keys(behavior).length === 0 ? undefined : behavior;
 }
 
-/** The items of a list in an annotation, in the words of autoscaling/v2; undefined when it is not there, or no such list. */
+/** Parses a list annotation into autoscaling/v2 items. Returns undefined if it is missing or malformed. */
 function readList<T>(
   annotations: Annotations,
   name: string,
@@ -181,7 +184,7 @@ function readList<T>(
   if (!Array.isArray(value)) return undefined;
   const items: T[] = [];
   for (const each of value) {
-    const item = isRecord(each) ? typed<T>(convert(each), type) : null;
+    const item = isRecord(each) ? tryDecode<T>(convert(each), type) : null;
     if (item === null) return undefined;
     items.push(item);
   }
@@ -193,8 +196,8 @@ function parsed(annotations: Annotations, name: string): unknown {
   return text === undefined ? undefined : tryParseJson(text);
 }
 
-/** Null for what is not of the type. */
-function typed<T>(value: Record<string, unknown>, type: string): T | null {
+/** Decodes `value` as the named autoscaling/v2 type, or returns null if it does not match. */
+function tryDecode<T>(value: Record<string, unknown>, type: string): T | null {
   try {
     // decodeTyped has checked every field against the schema that T was generated from.
     return decodeTyped(value, v2 + type).object as T;

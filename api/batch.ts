@@ -3,20 +3,20 @@ import { concatBytes, fromUtf8 } from "../base/bytes.ts";
 import { isRecord } from "../base/json.ts";
 
 /**
- * The body of `POST /apis/sauropod.dev/v1/batch` and of its answer: for each request, resp. answer, one line of JSON that
- * says how many bytes follow it, and those bytes. Bodies travel as they are, in any encoding, and are never parsed twice.
- * N requests, N answers in the same order; each succeeds or fails for itself.
+ * The batch endpoint. Its request and response bodies are sequences of parts: a JSON header line with a byte length,
+ * then that many raw bytes, so that no body is parsed twice. Responses are in request order, and each request succeeds
+ * or fails independently.
  */
 export const batchPath = "/apis/sauropod.dev/v1/batch";
 export const batchType = "application/vnd.sauropod.batch";
 
-/** The most requests in one batch, and the bytes of all of it; an apiserver refuses more. */
+/** Limits on a batch's request count and total size. The apiserver rejects larger batches. */
 export const maxBatchRequests = 128;
 export const maxBatchBytes = 1024 * 1024;
 
 export interface BatchRequest {
   readonly method: string;
-  /** With the query. */
+  /** The URL path, including the query string. */
   readonly path: string;
   readonly contentType: string;
   readonly accept: string;
@@ -32,7 +32,7 @@ export interface BatchAnswer {
   readonly body: Uint8Array<ArrayBuffer>;
 }
 
-/** The body breaks the format, or a bound. */
+/** Thrown when a batch body is malformed or exceeds a limit. */
 export class BatchError extends Error {
   override readonly name = "BatchError";
 }

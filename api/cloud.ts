@@ -1,6 +1,6 @@
 import type { Taint } from "./gen/types.ts";
 
-/** Kubelets of a cloud register with it, so that no pod is placed before the node has its zone. */
+/** Kubelets on a cloud provider register with this taint, so that no pod is scheduled before the zone is set. */
 export const uninitializedTaint: Taint = {
   key: "node.cloudprovider.kubernetes.io/uninitialized",
   value: "true",

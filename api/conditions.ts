@@ -31,7 +31,7 @@ export function transitionTime(before: Omit<Condition, "type"> | undefined, stat
   return (before?.status === status ? before.lastTransitionTime : undefined) ?? formatTime(now);
 }
 
-/** Returns `before` with `updates` set, as client-go's SetStatusCondition does. Of several of one type the last wins. */
+/** Returns `before` with `updates` applied, like client-go's SetStatusCondition. The last update of a type wins. */
 export function setConditions<C extends Condition>(
   before: readonly C[] | undefined,
   updates: readonly NewCondition[],

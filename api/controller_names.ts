@@ -1,6 +1,6 @@
 /**
- * The names that `--controllers` takes. Each row is switched as a whole. It has kube-controller-manager's names, its older
- * aliases, and ours; where one controller here does the work of several upstream, they share a row.
+ * The names that `--controllers` accepts. Names in one row are enabled or disabled together: kube-controller-manager's
+ * names, their older aliases, and ours. Upstream controllers that are implemented as one here share a row.
  */
 const rows: readonly string[] = [
   "bootstrap-signer-controller bootstrapsigner bootstrap-signer",
@@ -61,7 +61,7 @@ const rowOf: ReadonlyMap<string, string> = new Map(rows.flatMap((row) => row.spl
 
 export const controllerNames: readonly string[] = [...rowOf.keys()];
 
-/** Upstream's rule: the first item that names the controller decides, as `name` or `-name`; otherwise `*` enables it. */
+/** Applies upstream's rule: the first `name` or `-name` that matches decides; otherwise `*` enables the controller. */
 export function isControllerEnabled(name: string, selection: readonly string[] = ["*"]): boolean {
   const row = rowOf.get(name);
   const item = selection.find((each) => row !== undefined && rowOf.get(each.replace(/^-/, "")) === row);

@@ -1,12 +1,12 @@
 /**
- * Cron schedules, as robfig/cron v3 reads them: five fields with lists, ranges, steps and names, or a descriptor such as
- * `@hourly` or `@every 90s`. Minutes are instants whose wall clock matches: of an hour that is skipped nothing runs, in
- * an hour that is repeated everything runs twice.
+ * A cron schedule in robfig/cron v3 syntax: five fields with lists, ranges, steps and names, or a descriptor such as
+ * `@hourly` or `@every 90s`. It matches local time, so across a daylight saving change nothing runs in a skipped hour,
+ * and everything runs twice in a repeated hour.
  */
 import { goDurationMs } from "../base/go_duration.ts";
 
 export interface Schedule {
-  /** The first time after `afterMs`; undefined when there is none within five years. Unix milliseconds. */
+  /** Returns the first run time after `afterMs` in Unix milliseconds, or undefined if there is none in five years. */
   next(afterMs: number): number | undefined;
 }
 
@@ -20,7 +20,7 @@ interface Field {
   readonly names: readonly string[];
 }
 
-/** Field by field: minute, hour, day of month, month, day of week. */
+/** The fields in order: minute, hour, day of month, month, day of week. */
 const fields: readonly Field[] = [
   { low: 0, high: 59, names: [] },
   { low: 0, high: 23, names: [] },
@@ -66,7 +66,7 @@ export function parseSchedule(text: string, timeZone = "UTC"): ParsedSchedule {
 
 /** Whether `name` is an IANA time zone that this machine knows. */
 export function isTimeZone(name: string): boolean {
-  // A bare offset is no name of a zone.
+  // Reject UTC offsets such as `+01:00`, which Intl would accept.
   if (!/^[A-Za-z]/.test(name)) return false;
   try {
     new Intl.DateTimeFormat("en-US", { timeZone: name });
@@ -81,14 +81,14 @@ function parseEvery(text: string): ParsedSchedule {
   if (!/^(\d+(\.\d*)?(ns|us|µs|ms|s|m|h))+$/.test(duration)) {
     return { ok: false, message: `failed to parse duration ${text}: invalid duration "${duration}"` };
   }
-  // Whole seconds, at least one.
+  // Round down to whole seconds, with a minimum of one.
   const everyMs = Math.max(1_000, Math.floor(goDurationMs(duration) / 1_000) * 1_000);
   return { ok: true, schedule: { next: (afterMs) => Math.floor(afterMs / 1_000) * 1_000 + everyMs } };
 }
 
 interface ValueSet {
   readonly values: ReadonlySet<number>;
-  /** Written `*` or `?`, not as a selection: it does not restrict the days. */
+  /** Whether the field is `*` or `?`, in which case it does not restrict the day. */
   readonly isStar: boolean;
 }
 
@@ -102,7 +102,7 @@ function parseField(text: string, field: Field): ValueSet | string {
     const any = from === "*" || from === "?";
     const step = Number(stepText ?? "1");
     const low = any ? field.low : numberOf(from, field);
-    // One number with a step begins there and goes on to the end.
+    // `N/step` means from N to the field's maximum.
     const high = to !== undefined ? numberOf(to, field) : any || stepText !== undefined ? field.high : low;
     const isSound = low >= field.low && high <= field.high && low <= high && step > 0 && !(any && to !== undefined);
     if (!isSound) return `failed to parse int from ${range}: out of range or malformed`;
@@ -112,7 +112,7 @@ function parseField(text: string, field: Field): ValueSet | string {
   return values.size === 0 ? `failed to parse int from ${text}: out of range or malformed` : { values, isStar };
 }
 
-/** NaN for what is neither a number nor a name of the field. */
+/** Parses a number or a month or weekday name. Returns NaN for anything else. */
 function numberOf(text: string, { names, low }: Field): number {
   const index = names.indexOf(text.toLowerCase());
   if (index >= 0) return index + low;
@@ -169,7 +169,7 @@ function nextMatch(sets: readonly ValueSet[], wall: (atMs: number) => Wall, afte
     const byDay = days.values.has(day);
     const byWeekday = weekdays.values.has(weekday);
     const isDay = days.isStar || weekdays.isStar ? byDay && byWeekday : byDay || byWeekday;
-    // Leaps stay short of what they leap to, since a clock that is set forward would make them pass it.
+    // Skip ahead by less than the full distance, so that a daylight saving change cannot overshoot a match.
     if (!months.values.has(month)) at += day < 25 ? (25 - day) * dayMs : toNextHour;
     else if (!isDay) at += hour < 20 ? (20 - hour) * hourMs - minute * minuteMs : toNextHour;
     else if (!hours.values.has(hour)) at += toNextHour;

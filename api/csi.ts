@@ -5,15 +5,15 @@ import { formatTime } from "./time.ts";
 export const csiMarks = {
   /** On a CSIDriver: the controller manager calls this socket, in place of the driver's sidecars. */
   controllerSocket: "sauropod.dev/controller-socket",
-  /** On a Node whose kubelet waits for VolumeAttachments. */
+  /** Set on a Node whose kubelet waits for VolumeAttachments. */
   managedNode: "volumes.kubernetes.io/controller-managed-attach-detach",
-  /** On a Node: what each driver calls it, in JSON. */
+  /** Set on a Node: a JSON map from driver name to that driver's node ID. */
   nodeIds: "csi.volume.kubernetes.io/nodeid",
 } as const;
 
 export const uniqueVolumePrefix = "kubernetes.io/csi/";
 
-/** As a Node's `volumesAttached` and `volumesInUse` name a volume. */
+/** Returns a volume's name as it appears in a Node's `volumesAttached` and `volumesInUse`. */
 export function uniqueVolumeName(volume: { readonly driver: string; readonly volumeHandle: string }): string {
   return `${uniqueVolumePrefix}${volume.driver}^${volume.volumeHandle}`;
 }
@@ -28,8 +28,8 @@ export interface VolumeUse {
 const accessMode = { oneNode: 1, manyReaders: 3, manyWriters: 5, oneWriter: 6, writersOnOneNode: 7 } as const;
 
 /**
- * How a driver is told that a volume is used. Of several access modes, the one that allows the most writers counts.
- * @param options.countsWriters the driver tells ReadWriteOnce from ReadWriteOncePod
+ * Builds a volume's CSI VolumeCapability. Of several access modes, the one that allows the most writers is used.
+ * @param options.countsWriters whether the driver distinguishes ReadWriteOnce from ReadWriteOncePod
  */
 export function volumeUse(
   { accessModes = [], volumeMode, mountOptions = [], csi }: Readonly<PersistentVolumeSpec>,
@@ -53,7 +53,9 @@ const conditionsOf = {
   modify: ["ModifyingVolume", "ModifyVolumeError"],
 };
 
-/** A claim's conditions with those of one operation replaced, for a merge patch. @param wanted messages by type */
+/**
+ * Returns a claim's conditions with those of `operation` replaced, for a merge patch. @param wanted messages by type
+ */
 export function claimConditions(
   claim: Readonly<PersistentVolumeClaim>,
   operation: keyof typeof conditionsOf,

@@ -26,8 +26,8 @@ export function versionInfo(
 }
 
 /**
- * The version under which a client that cares for every object may see a definition's: the one that is stored, where it
- * is served. Null: nothing is served.
+ * Returns the version through which to list all of a CRD's objects: the storage version if it is served, otherwise the
+ * first served one. Returns null if no version is served.
  */
 export function representative(definition: CustomResourceDefinition): ResourceInfo | null {
   if (!hasCondition(definition, "Established")) return null;

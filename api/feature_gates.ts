@@ -1,7 +1,4 @@
-/**
- * These gates are off by default in Kubernetes 1.36, and `up --feature-gates` switches them on. A gate brings its API
- * with it.
- */
+/** Feature gates that are off by default in Kubernetes 1.36. `up --feature-gates` enables a gate and its API. */
 export const featureGates = [
   "ClusterTrustBundle",
   "ClusterTrustBundleProjection",

@@ -3,8 +3,8 @@
 /** The namespace of the Secrets with the members' credentials. */
 export const credentialsNamespace = "karmada-cluster";
 
-/** Admission puts it on a PropagationPolicy whose author may not change ClusterPropagationPolicies. */
+/** Set by admission on a PropagationPolicy whose author is not allowed to modify ClusterPropagationPolicies. */
 export const limitedPreemptionAnnotation = "sauropod.dev/preempts-only-in-namespace";
 
-/** On a binding: a JSON list of the objects that its workload takes along. */
+/** Set on a binding: a JSON list of the dependencies that are propagated with its workload. */
 export const dependenciesAnnotation = "resourcebinding.karmada.io/dependencies";

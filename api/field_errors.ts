@@ -13,16 +13,16 @@ export type CauseReason =
   | "FieldValueTypeInvalid"
   | "InternalError";
 
-/** One thing wrong with an object. `field` is a path such as `spec.containers[0].name`; `message` does not repeat it. */
+/** A validation error. `field` is a path such as `spec.containers[0].name`, which `message` does not repeat. */
 export interface FieldError {
   readonly reason: CauseReason;
   readonly field: string;
   readonly message: string;
-  /** The structure that the message shows, for api/internal_form.ts. */
+  /** The object printed in the message, kept so that api/internal_form.ts can reformat it. */
   readonly value?: object;
 }
 
-function showing(value: unknown, error: FieldError): FieldError {
+function withValue(value: unknown, error: FieldError): FieldError {
   return typeof value === "object" && value !== null ? { ...error, value } : error;
 }
 
@@ -36,10 +36,10 @@ export function required(field: string, detail = ""): FieldError {
 
 export function invalid(field: string, value: unknown, detail: string): FieldError {
   const message = withDetail(`Invalid value: ${printValue(value)}`, detail);
-  return showing(value, { reason: "FieldValueInvalid", field, message });
+  return withValue(value, { reason: "FieldValueInvalid", field, message });
 }
 
-/** Where there is no one value to show. */
+/** Like {@linkcode invalid}, for errors that have no single value to print. */
 export function invalidBare(field: string, detail: string): FieldError {
   return { reason: "FieldValueInvalid", field, message: withDetail("Invalid value", detail) };
 }
@@ -52,7 +52,7 @@ export function typeInvalid(field: string, value: unknown, detail: string): Fiel
 export function notSupported(field: string, value: unknown, supported: readonly string[]): FieldError {
   const detail = supported.length === 0 ? "" : `supported values: ${supported.map(quote).join(", ")}`;
   const message = withDetail(`Unsupported value: ${printValue(value)}`, detail);
-  return showing(value, { reason: "FieldValueNotSupported", field, message });
+  return withValue(value, { reason: "FieldValueNotSupported", field, message });
 }
 
 export function forbidden(field: string, detail: string): FieldError {
@@ -60,7 +60,7 @@ export function forbidden(field: string, detail: string): FieldError {
 }
 
 export function duplicate(field: string, value: unknown): FieldError {
-  return showing(value, { reason: "FieldValueDuplicate", field, message: `Duplicate value: ${printValue(value)}` });
+  return withValue(value, { reason: "FieldValueDuplicate", field, message: `Duplicate value: ${printValue(value)}` });
 }
 
 export function notFound(field: string, value: unknown): FieldError {
@@ -84,7 +84,7 @@ export function fieldErrorText(error: FieldError): string {
   return `${error.field}: ${error.message}`;
 }
 
-/** One error's text, or `[a, b]` for several; repeated ones are said once. */
+/** Joins errors as `[a, b]`, dropping duplicates. A single error has no brackets. */
 export function aggregateText(errors: readonly FieldError[]): string {
   const texts = [...new Set(errors.map(fieldErrorText))];
   return texts.length === 1 ? (texts[0] as string) : `[${texts.join(", ")}]`;

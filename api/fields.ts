@@ -8,7 +8,7 @@ export interface FieldRequirement {
   readonly value: string;
 }
 
-/** All must hold; an empty list matches everything. */
+/** Requirements that must all be met. An empty list matches everything. */
 export type FieldSelector = readonly FieldRequirement[];
 
 /** A URL's selector has at most this many terms. */
@@ -35,7 +35,7 @@ function parseTerm(part: string): FieldRequirement | undefined {
   return { field: part.slice(0, found.index), operator: found[0] === "!=" ? "!=" : "=", value };
 }
 
-/** In a value `\`, `,` and `=` stand behind a backslash. */
+/** Removes the backslash escapes of `\`, `,` and `=` from a selector value. */
 function unescaped(value: string): string {
   return value.replace(/\\[^]?|=/g, (found) => {
     if (/^\\[\\,=]/.test(found)) return found.slice(1);
@@ -52,7 +52,7 @@ export function matchesFields(selector: FieldSelector, read: (field: string) => 
   return true;
 }
 
-/** The value that `field` must equal, if the selector demands one: lets a watch be indexed. */
+/** Returns the value that the selector requires `field` to equal, if any. Watches are indexed by it. */
 export function requiredValue(selector: FieldSelector, field: string): string | undefined {
   return selector.find((term) => term.field === field && term.operator === "=")?.value;
 }

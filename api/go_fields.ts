@@ -1,10 +1,10 @@
 /**
- * How Go writes a field as JSON, where the schema does not tell: by default a required field, or ObjectMeta, is always
- * written, and any other is left out when it is empty. By package and type, from the declarations of Kubernetes 1.36:
+ * Exceptions to the default Go JSON encoding, by package and type, as declared in Kubernetes 1.36. By default, required
+ * fields and ObjectMeta are always written, and other fields are omitted when empty.
  *
- * - `!` always written, though optional
- * - `-` left out when empty, though required
- * - `*` a pointer: its zero is written, and means something
+ * - `!` optional, but always written
+ * - `-` required, but omitted when empty
+ * - `*` a pointer, whose zero value is significant and is written
  * - `?` a pointer that is written as null when unset
  */
 export const goFields: Readonly<Record<string, Readonly<Record<string, string>>>> = {

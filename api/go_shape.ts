@@ -1,19 +1,16 @@
-/**
- * This module has the facts of Go's structures that the schema tables lack: how a field is written, and which `any` is
- * a union.
- */
+/** Details of Go's structs that the schema tables lack: how unset fields are encoded, and which fields are unions. */
 import { goFields } from "./go_fields.ts";
 import { type FieldSchema, findSchema } from "./schema.ts";
 
 /**
- * How Go writes an unset field. `omitempty` and `pointer` leave it out, and a pointer's zero is a value like any other;
- * `always` writes the type's zero, `nullable` null.
+ * How Go encodes an unset field. `omitempty` and `pointer` omit it, but a `pointer` to a zero value is written.
+ * `always` writes the zero value, and `nullable` writes null.
  */
 export type Presence = "omitempty" | "pointer" | "always" | "nullable";
 
 const marks: Readonly<Record<string, Presence>> = { "-": "omitempty", "*": "pointer", "!": "always", "?": "nullable" };
 
-/** `Type.field`, with the type's full name. */
+/** Presence overrides, keyed by `FullTypeName.field`. */
 const exceptions = new Map<string, Presence | undefined>();
 for (const [group, types] of Object.entries(goFields)) {
   for (const [type, fields] of Object.entries(types)) {
@@ -31,7 +28,7 @@ export function presenceOf(owner: string, { name, type, required }: FieldSchema)
   return type.kind === "int-or-string" || type.kind === "any" ? "pointer" : "omitempty";
 }
 
-/** Whether "", 0 or false in this field is more than the absent field. @param owner full name of the structure */
+/** Returns whether "", 0 or false in this field differs from leaving it unset. @param owner the struct's full name */
 export function zeroCounts(owner: string, name: string): boolean {
   const field = findSchema(owner)?.fields.get(name);
   return field !== undefined && presenceOf(owner, field) !== "omitempty";
@@ -41,9 +38,9 @@ export const jsonSchemaProps = "io.k8s.apiextensions-apiserver.pkg.apis.apiexten
 const subresources = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources";
 
 /**
- * Fields of a CustomResourceDefinition that the tables call `any` and that are messages of their own on the wire:
+ * Returns whether a CRD field that the schema tables type as `any` is a separate protobuf message:
  * JSONSchemaPropsOrBool {allows = 1, schema = 2}, OrArray {schema = 1, jSONSchemas = 2}, OrStringArray {schema = 1,
- * property = 2}, and the empty CustomResourceSubresourceStatus.
+ * property = 2}, or the empty CustomResourceSubresourceStatus.
  */
 export function isUnion(type: string, field: string): boolean {
   if (type === subresources) return field === "status";

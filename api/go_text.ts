@@ -1,4 +1,4 @@
-/** Text as Go prints it: Kubernetes's messages are made with fmt's %q and %v, and clients match on them. */
+/** Formats values as Go does. Kubernetes builds its messages with fmt's %q and %v, and clients match on them. */
 
 /** fmt's `%q`: a double-quoted string with Go's escapes. */
 export function quote(text: string): string {
@@ -35,7 +35,7 @@ function escapeUnusual(char: string, code: number): string {
   return code > 0xffff ? `\\U${code.toString(16).padStart(8, "0")}` : `\\u${code.toString(16).padStart(4, "0")}`;
 }
 
-/** A value inside a validation message: strings quoted, numbers and booleans plain, the rest as JSON. */
+/** Formats a value for a validation message: strings quoted, numbers and booleans plain, the rest as JSON. */
 export function printValue(value: unknown): string {
   if (value === undefined || value === null) return "null";
   if (typeof value === "string") return quote(value);
@@ -43,14 +43,14 @@ export function printValue(value: unknown): string {
   return jsonText(value);
 }
 
-/** JSON for messages: integers beyond a double, which JSON.stringify would throw at, are rounded. */
+/** Serializes JSON for messages. Bigints, on which JSON.stringify would throw, are rounded to doubles. */
 export function jsonText(value: unknown): string {
   return JSON.stringify(value, (_key, inner: unknown) => typeof inner === "bigint" ? Number(inner) : inner);
 }
 
 /**
- * A client's value inside a message, strings plain, the rest as JSON. Never `String(value)`: what a client sends may have a
- * `toString` of its own that is no function.
+ * Formats a client-supplied value: strings unquoted, the rest as JSON. `String(value)` is unsafe here, because the
+ * value may have a `toString` property that is not a function.
  */
 export function printPlain(value: unknown): string {
   return typeof value === "string" ? value : printValue(value);
@@ -77,14 +77,14 @@ export function compareStrings(a: string, b: string): number {
     if (x === y) continue;
     const xSurrogate = x >= 0xd800 && x <= 0xdfff;
     const ySurrogate = y >= 0xd800 && y <= 0xdfff;
-    // Surrogates stand for code points above every other unit, though 0xe000-0xffff are larger numbers.
+    // Surrogates encode code points above 0xffff, so they sort after the units 0xe000-0xffff.
     if (xSurrogate !== ySurrogate) return xSurrogate ? 1 : -1;
     return x - y;
   }
   return a.length - b.length;
 }
 
-/** As Go's `%v` prints decoded JSON. */
+/** Formats decoded JSON as Go's `%v` does. */
 export function goValue(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(goValue).join(" ")}]`;
   if (typeof value !== "object" || value === null) return value === null ? "<nil>" : String(value);

@@ -1,5 +1,5 @@
 /**
- * In an API server's answers to watches, health checks and requests for Leases: a name that this process alone has. A client
- * learns from it that a server was started again, whose former connections may be silent for ever after a power cut.
+ * A response header on watches, health checks and Lease requests that uniquely identifies the apiserver process.
+ * Clients use it to detect a restart, because connections to the old process can hang forever after a power cut.
  */
 export const instanceHeader = "sauropod-instance";

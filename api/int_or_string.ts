@@ -1,9 +1,6 @@
 import type { IntOrString } from "./gen/types.ts";
 
-/**
- * The integer that an int-or-percent stands for: `25%` of `total`, rounded as told.
- * Undefined when a text is no percentage.
- */
+/** Resolves an integer, or a percentage of `total` such as `25%`. Returns undefined for any other string. */
 export function scaledValue(value: IntOrString, total: number, round: "up" | "down"): number | undefined {
   if (typeof value === "number") return value;
   const match = /^([0-9]{1,9})%$/.exec(value);

@@ -1,4 +1,4 @@
-/** Values as Kubernetes's validation messages show them: the JSON of its internal Go types, with every field. */
+/** Formats values as Kubernetes's validation messages do: as JSON of the internal Go types, with all fields. */
 import type { FieldError } from "./field_errors.ts";
 import { presenceOf } from "./go_shape.ts";
 import { compareStrings, jsonText } from "./go_text.ts";
@@ -12,7 +12,7 @@ const sourceLengthMax = 64 * 1024;
 /** Finding a diff is quadratic in the number of lines. */
 const diffLinesMax = 3000;
 
-/** Rewrites the structures in the messages. Each is found in `object` by identity, which gives its type. */
+/** Reformats the objects printed in error messages. Each one's type is found by locating it within `object`. */
 export function withInternalValues(errors: readonly FieldError[], object: object, type: string): readonly FieldError[] {
   const wanted = new Set(errors.flatMap(({ value }) => value === undefined ? [] : [value]));
   if (wanted.size === 0 || findSchema(type) === undefined) return errors;
@@ -41,8 +41,8 @@ function findTypes(
 }
 
 /**
- * A unified diff of two structures; "" if they are too large for one.
- * @param type such as `core.v1.PodSpec` @param fields those to show, if not all
+ * Returns a unified diff of two structs, or "" if they are too large.
+ * @param type such as `core.v1.PodSpec` @param fields the fields to show; all by default
  */
 export function internalDiff(old: object, next: object, type: string, fields?: string): string {
   if (jsonText([old, next]).length > 2 * sourceLengthMax) return "";

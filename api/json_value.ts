@@ -1,11 +1,11 @@
-/** Plain JSON values, handled without trusting their keys or their shape. */
+/** Helpers for JSON values with untrusted keys and structure. */
 
 import { isRecord, type Json } from "../base/json.ts";
 import { compareStrings } from "./go_text.ts";
 
 export { isRecord, items, type Json, record, text, texts, whole } from "../base/json.ts";
 
-/** `dig(pod, "spec", "nodeName")`; undefined where there is no such field. */
+/** Returns a nested field, as in `dig(pod, "spec", "nodeName")`, or undefined if it is missing. */
 export function dig(value: unknown, ...path: readonly string[]): unknown {
   let at = value;
   for (const name of path) {
@@ -26,7 +26,7 @@ export function setOwn(object: Json, key: string, value: unknown): void {
 
 export function clone<T>(value: T): T {
   if (typeof value !== "object" || value === null) return value;
-  // A list or object of T's own shape is built item by item, so the copy has T's type.
+  // The copy has the same structure as `value`, so the cast to T is safe.
   if (Array.isArray(value)) return value.map(clone) as T;
   const copy: Json = {};
   for (const key of Object.keys(value)) setOwn(copy, key, clone((value as Json)[key]));
@@ -40,7 +40,7 @@ export function equalJson(a: unknown, b: unknown): boolean {
     return Array.isArray(b) && a.length === b.length && a.every((item, i) => equalJson(item, b[i]));
   }
   if (!isRecord(a) || !isRecord(b)) return false;
-  // Every write compares what is stored with what is sent: fields are counted rather than collected.
+  // This runs on every write, so count the keys instead of building a set of them.
   let unmatched = 0;
   for (const key of Object.keys(a)) {
     if (a[key] === undefined) continue;

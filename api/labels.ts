@@ -18,12 +18,12 @@ export type Selector = readonly Requirement[];
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** A selector text that cannot be read; the message is upstream's. The apiserver answers 400 with it. */
+/** Thrown for an invalid selector, with upstream's message. The apiserver responds with 400. */
 export class SelectorError extends Error {
   override readonly name = "SelectorError";
 }
 
-/** Selectors come in URLs and objects: more than this many requirements or values is refused. */
+/** The maximum number of requirements or values in a selector, which is untrusted input. */
 const requirementsMax = 4096;
 const operatorList = "in, notin, =, ==, !=, gt, lt";
 
@@ -31,7 +31,7 @@ type Token =
   | { readonly kind: "identifier" | "symbol" | "keyword"; readonly text: string }
   | { readonly kind: "end" | "bad"; readonly text: string };
 
-/** Splits as upstream's lexer does: runs of `= ! ( ) , > <` are read greedily into the longest known symbol. */
+/** Tokenizes like upstream's lexer, taking the longest known symbol from each run of `= ! ( ) , > <`. */
 function tokenize(text: string): Token[] {
   const tokens: Token[] = [];
   const symbols = new Set([")", ",", "!", "==", "=", ">", "<", "!=", "("]);
@@ -75,7 +75,7 @@ class Parser {
     return token;
   }
 
-  /** `in` and `notin` are ordinary words wherever an operator cannot stand. */
+  /** `in` and `notin` count as identifiers wherever an operator is not expected. */
   #isWord(token: Token): boolean {
     return token.kind === "identifier" || token.kind === "keyword";
   }
@@ -171,7 +171,7 @@ class Parser {
         return values;
       }
       if (this.#is(token, ",")) {
-        // An empty place, as in "(,a)" or "(a,,b)", stands for the empty value.
+        // An empty entry, as in "(,a)" or "(a,,b)", is the empty string value.
         if (expectValue) values.push("");
         expectValue = true;
       } else if (this.#isWord(token) && expectValue) {
@@ -214,7 +214,7 @@ export function parseSelector(text: string): Selector {
   return new Parser(text).parse().sort((a, b) => compareStrings(a.key, b.key));
 }
 
-/** The label's own value; never one inherited from Object.prototype. */
+/** Returns a label's value, ignoring properties inherited from Object.prototype. */
 function valueOf(labels: Labels | undefined, key: string): string | undefined {
   return labels !== undefined && Object.hasOwn(labels, key) ? labels[key] : undefined;
 }
@@ -249,7 +249,7 @@ export function matchesSelector(selector: Selector, labels: Labels | undefined):
   return true;
 }
 
-/** The selector's text, which {@linkcode parseSelector} reads back. */
+/** Formats a selector in the syntax that {@linkcode parseSelector} accepts. */
 export function formatSelector(selector: Selector): string {
   return selector.map(formatRequirement).join(",");
 }
@@ -280,8 +280,8 @@ export function selectorFromLabels(labels: Labels | undefined): Selector {
 }
 
 /**
- * The selector of a LabelSelector object. Undefined stands for "matches nothing", which is what an absent one means;
- * an empty one matches everything. @throws SelectorError for an expression that is invalid
+ * Converts a LabelSelector. An absent one gives undefined and matches nothing; an empty one matches everything.
+ * @throws SelectorError for an invalid expression
  */
 export function selectorFromObject(object: LabelSelector | undefined): Selector | undefined {
   if (object === undefined) return undefined;
@@ -301,7 +301,7 @@ export function selectorFromObject(object: LabelSelector | undefined): Selector 
   return requirements.sort((a, b) => compareStrings(a.key, b.key));
 }
 
-/** An invalid requirement that would hold for all labels. */
+/** Returns whether a requirement is invalid in a way that would make it match every object. */
 export function isVacuous({ key, operator, values }: Requirement): boolean {
   if (operator !== "notin" && operator !== "!") return false;
   return (operator === "notin" && values.length === 0) || qualifiedName(key ?? "").length > 0;
@@ -310,8 +310,8 @@ export function isVacuous({ key, operator, values }: Requirement): boolean {
 const matchesNothing: Selector = [{ key: "", operator: "in", values: [] }];
 
 /**
- * For reading another object's selector: an invalid one, which earlier releases have stored, matches nothing and so
- * harms nothing else. Undefined for an absent one.
+ * Like {@linkcode selectorFromObject}, but an invalid selector, which earlier releases may have stored, matches nothing
+ * instead of throwing.
  */
 export function lenientSelector(object: LabelSelector | undefined): Selector | undefined {
   try {
@@ -327,7 +327,7 @@ export const selectorOperators: ReadonlyMap<string, SelectorOperator> = new Map(
   Object.entries({ In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!", Gt: "gt", Lt: "lt" } as const),
 );
 
-/** Whether a LabelSelector object picks these labels. Absent and invalid selectors pick nothing. */
+/** Returns whether a LabelSelector matches the labels. Absent and invalid selectors match nothing. */
 export function matchesLabelSelector(object: LabelSelector | undefined, labels: Labels | undefined): boolean {
   const selector = lenientSelector(object);
   return selector !== undefined && matchesSelector(selector, labels);
@@ -354,7 +354,7 @@ export function validateLabelSelector(selector: LabelSelector | undefined, path:
 
 /**
  * Validates one of the `matchExpressions` of a label selector or a node selector.
- * @param options.compares the operators Gt and Lt are allowed, as they are for nodes
+ * @param options.compares whether Gt and Lt are allowed, as in node selectors
  */
 export function validateExpression(
   { key, operator, values }: LabelSelectorRequirement,

@@ -1,12 +1,12 @@
-/** Labels of Secrets that hold a ServiceAccount's token (KEP-2799). Their values are days. */
+/** Labels on legacy ServiceAccount token Secrets (KEP-2799). Their values are dates. */
 import { formatTime } from "./time.ts";
 
-/** Set by the apiservers. */
+/** The date on which an apiserver last accepted the token. */
 export const lastUsedLabel = "kubernetes.io/legacy-token-last-used";
-/** Set by the controllers. While it is there the token is refused. */
+/** Set by the controller manager. The token is rejected while this label is present. */
 export const invalidSinceLabel = "kubernetes.io/legacy-token-invalid-since";
 
-/** `2026-01-31`, in UTC. */
+/** Formats a time as a UTC date, such as `2026-01-31`. */
 export function dayOf(unixMs: number): string {
   return formatTime(unixMs).slice(0, 10);
 }

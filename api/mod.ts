@@ -1,10 +1,10 @@
 /**
- * The Kubernetes object model. Packages that must start fast import the file they need (`api/resources.ts`,
- * `api/quantity.ts`, ...) rather than this surface: codecs, patches and rules are left out of it for that reason.
+ * The Kubernetes object model. To keep startup fast, this module omits codecs, patches and rules, and packages that
+ * must start quickly import single files (`api/resources.ts`, `api/quantity.ts`, ...) instead.
  *
  * - `api/codec/mod.ts`: decode and encode JSON, YAML and msgpack by schema
  * - `api/patch/mod.ts`: JSON patch, merge patch, strategic merge patch
- * - `api/kinds/mod.ts`: all that is special about each kind
+ * - `api/kinds/mod.ts`: the kind-specific behavior
  */
 export * from "./meta.ts";
 export * from "./resources.ts";

@@ -16,7 +16,7 @@ const percentPattern = "[0-9]+%";
 const httpPathPattern = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 const headerPattern = "[-A-Za-z0-9]+";
 
-// `$` without the m flag matches at the very end only, so no value ending in a line feed gets by.
+// Without the m flag, `$` matches only at the very end, so a trailing newline is rejected.
 const labelRegExp = new RegExp(`^${labelPattern}$`);
 const subdomainRegExp = new RegExp(`^${subdomainPattern}$`);
 const dns1035RegExp = new RegExp(`^${dns1035Pattern}$`);
@@ -32,7 +32,7 @@ const subdomainText =
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', " +
   "and must start and end with an alphanumeric character";
 
-/** Labels are measured in bytes, and Kubernetes says so; all other names are, too, and it says characters. */
+/** Lengths are always counted in bytes, but upstream's message says "characters" except for labels. */
 export function maxLengthText(bytesMax: number, unit: "bytes" | "characters" = "characters"): string {
   return `must be no more than ${bytesMax} ${unit}`;
 }
@@ -149,7 +149,7 @@ export function configMapKey(value: string): string[] {
   return problems;
 }
 
-/** The relaxed rule of 1.34 on: printable ASCII without `=`. */
+/** Applies the relaxed rule of Kubernetes 1.34 and later: any printable ASCII except `=`. */
 export function envVarName(value: string): string[] {
   const problems: string[] = [];
   if (value === "") problems.push("environment variable name must be non-empty");
@@ -197,7 +197,7 @@ export function httpHeaderName(value: string): string[] {
   return [patternText(text, headerPattern, "X-Header-Name")];
 }
 
-/** `*.example.com`. */
+/** Validates a wildcard name such as `*.example.com`. */
 export function wildcardSubdomain(value: string): string[] {
   if (byteLength(value) > 253) return [maxLengthText(253)];
   if (value.startsWith("*.") && subdomainRegExp.test(value.slice(2))) return [];
@@ -226,12 +226,12 @@ export function isIpv6(value: string): boolean {
   return parseIpMixed(value)?.width === 128;
 }
 
-/** `generateName` plus five characters from upstream's alphabet. @param pick a random integer in [0, bound) */
+/** Appends five random characters to `generateName`, as upstream does. @param pick a random integer in [0, bound) */
 export function generatedName(base: string, pick: (bound: number) => number): string {
-  // No vowels and no 0, 1, 3: no words by accident, no look-alikes.
+  // Omits vowels and 0, 1, 3, to avoid accidental words and ambiguous characters.
   const alphabet = "bcdfghjklmnpqrstvwxz2456789";
   let suffix = "";
   for (let i = 0; i < 5; i++) suffix += alphabet[pick(alphabet.length)];
-  // A name is at most 63 bytes for the kinds that need labels of it, so the base is cut to fit.
+  // Truncate the base so that the name fits in 63 bytes, the limit for a DNS label.
   return base.slice(0, 58) + suffix;
 }

@@ -1,7 +1,7 @@
 import { isVacuous, matchesSelector, type Requirement, selectorOperators } from "./labels.ts";
 import type { Node, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, Pod } from "./gen/types.ts";
 
-/** One term, compiled: all its requirements must hold. Null where it can hold for no node. */
+/** A compiled node selector term. A node matches if it meets all the requirements. */
 interface Term {
   readonly labels: readonly Requirement[];
   readonly fields: readonly Requirement[];
@@ -11,10 +11,10 @@ interface Term {
 export interface CompiledAffinity {
   /** `spec.nodeSelector`, as requirements. */
   readonly selector: readonly Requirement[];
-  /** Null: no required affinity. One of the terms must hold; an empty list holds for no node. */
+  /** A node must match one of these terms, so an empty list matches none. Null if there is no required affinity. */
   readonly required: readonly Term[] | null;
   readonly preferred: readonly { readonly weight: number; readonly term: Term }[];
-  /** The only nodes that the required terms allow by `metadata.name`; null: any. Empty: the terms contradict. */
+  /** The nodes that the required terms allow by `metadata.name`. Null allows any; empty means the terms conflict. */
   readonly nodeNames: ReadonlySet<string> | null;
 }
 
@@ -25,7 +25,7 @@ function compileRequirement({ key, operator, values }: NodeSelectorRequirement):
   return isVacuous(requirement) ? null : requirement;
 }
 
-/** Null for a term without requirements, or with one that cannot be read: it holds for no node. */
+/** Compiles a term. Returns null, which matches no node, if it is empty or has an invalid requirement. */
 function compileTerm(term: NodeSelectorTerm): Term | null {
   const expressions = term.matchExpressions ?? [];
   const matchFields = term.matchFields ?? [];
@@ -75,8 +75,8 @@ export function compileAffinity(pod: Readonly<Pod>): CompiledAffinity {
 }
 
 /**
- * The names that the terms together allow: a union over the terms of the intersection over each term's `metadata.name In`.
- * A term without such a field allows any node, and so do they all. @see upstream's NodeAffinity PreFilter
+ * Returns the node names that `metadata.name In` requirements allow: intersected within a term, united across terms.
+ * Returns null (any node) if some term has no such requirement. @see upstream's NodeAffinity PreFilter
  */
 function namesAllowed(terms: readonly NodeSelectorTerm[]): ReadonlySet<string> | null {
   const all = new Set<string>();
@@ -99,7 +99,7 @@ export function matchesRequired(affinity: CompiledAffinity, node: Readonly<Node>
   return affinity.required === null || affinity.required.some((term) => matchesTerm(term, node));
 }
 
-/** Whether one of the selector's terms holds for the node. */
+/** Returns whether the node matches any of the selector's terms. */
 export function matchesNodeSelector({ nodeSelectorTerms = [] }: Readonly<NodeSelector>, node: Readonly<Node>): boolean {
   return nodeSelectorTerms.some((each) => {
     const term = compileTerm(each);
@@ -107,7 +107,7 @@ export function matchesNodeSelector({ nodeSelectorTerms = [] }: Readonly<NodeSel
   });
 }
 
-/** The summed weights of the preferred terms that hold. */
+/** Returns the total weight of the preferred terms that the node matches. */
 export function preferredWeight(affinity: CompiledAffinity, node: Readonly<Node>): number {
   let sum = 0;
   for (const { weight, term } of affinity.preferred) if (matchesTerm(term, node)) sum += weight;

@@ -1,27 +1,27 @@
 /**
- * Go writes some unset fields as null: `lastProbeTime: null`, `rules: null`. Stored and served JSON has these nulls.
- * Objects in memory never do: the apiserver and the client take them out when they parse.
+ * Go serializes some unset fields as null (`lastProbeTime: null`, `rules: null`). Stored and served JSON has these
+ * nulls, but in-memory objects do not: the apiserver and the client remove them after parsing.
  */
 import { presenceOf } from "./go_shape.ts";
 import { isRecord, type Json } from "./json_value.ts";
 import { apiVersionOf, listKindOf, served } from "./resources.ts";
 import { elementType, type FieldSchema, findSchema } from "./schema.ts";
 
-/** Where the nullable fields of a structure are. It leads only to those, so most of an object is never visited. */
+/** The paths to a struct's nullable fields, so that a rewrite can skip the rest of the object. */
 interface Plan {
-  /** `list`: required, and so empty in memory rather than absent. */
+  /** The struct's own nullable fields. `list` marks a required list, which is `[]` in memory rather than absent. */
   readonly own: { readonly name: string; readonly list: boolean }[];
   readonly nested: { readonly name: string; readonly plan: Plan; readonly many: boolean }[];
 }
 
 type Rewrite = (value: Json, own: Plan["own"]) => Json;
 
-/** Shares with `object` all that needs no change. @param type full name; a custom resource's has no nulls */
+/** Adds Go's nulls, sharing unchanged parts with `object`. @param type full name; custom resources get no nulls */
 export function withNulls<T>(object: T, type: string): T {
   return rewrite(object, planOf(type), addNulls) as T;
 }
 
-/** For an object or a list of a built-in kind; anything else is returned as it is. */
+/** Removes Go's nulls from a built-in object or list. Other values are returned unchanged. */
 export function withoutNulls(object: unknown): unknown {
   const type = isRecord(object) ? types.get(object.apiVersion)?.get(object.kind) : undefined;
   return type === undefined ? object : rewrite(object, planOf(type), removeNulls);
@@ -46,7 +46,7 @@ function addNulls(value: Json, own: Plan["own"]): Json {
 
 function removeNulls(value: Json, own: Plan["own"]): Json {
   if (!own.some(({ name }) => value[name] === null)) return value;
-  // Copied rather than deleted from, which would make the engine store the object as a hash table.
+  // Copy instead of using `delete`, which would put the object into V8's slow dictionary mode.
   const result: Json = {};
   for (const name in value) {
     if (value[name] !== null) result[name] = value[name];
@@ -78,7 +78,7 @@ function rewriteEach(collection: unknown, plan: Plan, change: Rewrite): unknown 
   return Object.fromEntries(Object.entries(collection).map(([key, item]) => [key, rewrite(item, plan, change)]));
 }
 
-/** A memo of a pure function of the generated schemas. */
+/** Caches the plans, which depend only on the generated schemas. */
 const plans = new Map<string, Plan>();
 const noNulls: Plan = { own: [], nested: [] };
 

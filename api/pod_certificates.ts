@@ -9,7 +9,7 @@ import { writePem } from "../base/pem.ts";
 
 export const keyTypes: readonly string[] = ["RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"];
 
-/** The lifetimes of a pod's certificate, in seconds. */
+/** The minimum, default and maximum lifetime of a pod certificate, in seconds. */
 export const lifetime = { least: 3_600, usual: 86_400, most: 91 * 86_400 } as const;
 
 /** Returns the prefix that the names of a signer's bundles must have. */
@@ -21,7 +21,7 @@ export function stubRequestPem({ spec }: Readonly<V1beta1PodCertificateRequest>)
   return writePem({ type: "CERTIFICATE REQUEST", bytes: decodeBase64(spec.stubPKCS10Request) ?? emptyBytes });
 }
 
-/** Why the request is not one that this pod's spec asks for; null: it is. */
+/** Returns why the request does not match the pod's spec, or null if it matches. */
 export function requestMismatch(
   { spec }: Readonly<V1beta1PodCertificateRequest>,
   pod: Readonly<Pod> | undefined,

@@ -7,8 +7,8 @@ import { normalizeZeros } from "./zero_values.ts";
 const type = "io.k8s.api.core.v1.PodTemplateSpec";
 
 /**
- * Whether two templates make the same pods. One may have been stored by a release with fewer defaults or other zero
- * values, and that alone must not start a rollout.
+ * Compares templates after defaulting, so that one stored by a release with other defaults or zero values does not
+ * trigger a rollout.
  */
 export function equalTemplates(a: PodTemplateSpec, b: PodTemplateSpec): boolean {
   return equalJson(a, b) || equalJson(canonical(a), canonical(b));
@@ -21,7 +21,7 @@ function canonical(template: PodTemplateSpec): PodTemplateSpec {
     defaultPodTemplate(copy);
     return copy;
   } catch (error) {
-    // A ControllerRevision's data is not validated.
+    // The template may come from a ControllerRevision, whose data is not validated.
     if (error instanceof TypeMismatchError) return template;
     throw error;
   }

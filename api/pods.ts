@@ -1,4 +1,4 @@
-/** Questions about pods that several packages ask. Pure; quantities in what they are handed must be valid. */
+/** Pure pod helpers shared by several packages. Quantities in their arguments must be valid. */
 import { findCondition } from "./conditions.ts";
 import type {
   Container,
@@ -17,9 +17,9 @@ import { addQuantities, compareQuantities, parseQuantity, type Quantity } from "
 type ResourceMap = Map<string, Quantity>;
 
 /**
- * Returns a pod's effective requests by resource: the larger of its init phase and its containers, plus overhead.
- * Sidecars (init containers that restart always) count beside the containers, and beside every init container after
- * them. Pod-level cpu, memory and huge pages replace the sum.
+ * Returns a pod's effective requests: the larger of its init phase and its containers, plus overhead. Sidecars are
+ * added to the regular containers and to each later init container. Pod-level cpu, memory and huge pages replace the
+ * sum.
  * @see KEP-753 and the scheduler's PodRequests
  */
 export function podRequests(pod: Pod): Map<string, Quantity> {
@@ -51,8 +51,8 @@ export function podRequests(pod: Pod): Map<string, Quantity> {
 }
 
 /**
- * The most that a pod may use, by resource, counted as {@linkcode podRequests} counts. A resource without a limit in
- * some container has a sum that bounds nothing; quota and LimitRange count it all the same.
+ * Returns a pod's effective limits, summed like {@linkcode podRequests}. If a container has no limit for a resource,
+ * the sum is not a real bound, but quota and LimitRange use it anyway.
  */
 export function podLimits(pod: Pod): Map<string, Quantity> {
   const limited = (containers: readonly Container[] | undefined) =>
@@ -69,7 +69,7 @@ export function podLimits(pod: Pod): Map<string, Quantity> {
       ...(resources?.limits === undefined ? {} : { resources: { requests: resources.limits } }),
     },
   });
-  // Overhead belongs to limits that there are.
+  // Add overhead only to resources that have a limit.
   for (const [name, text] of Object.entries(overhead ?? {})) {
     const before = total.get(name);
     if (before !== undefined) total.set(name, addQuantities(before, parseQuantity(text)));
@@ -129,7 +129,7 @@ export function isPodActive(pod: Pod): boolean {
   return !isPodTerminal(pod) && pod.metadata?.deletionTimestamp === undefined;
 }
 
-/** The one owner that controls the object. */
+/** Returns the owner reference with `controller: true`. */
 export function controllerOf(metadata: ObjectMeta | undefined): OwnerReference | undefined {
   return metadata?.ownerReferences?.find((reference) => reference.controller === true);
 }
@@ -166,11 +166,11 @@ export function findUntoleratedTaint(
   );
 }
 
-/** No vowels and no look-alikes, as in generated names. */
+/** Omits vowels and ambiguous characters, like the alphabet of generated names. */
 const safeAlphabet = "bcdfghjklmnpqrstvwxz2456789";
 
 /**
- * The `pod-template-hash` label. Not upstream's number, which hashes Go's own printing of the structure.
+ * Returns the `pod-template-hash` label. It differs from upstream's, which hashes Go's printout of the struct.
  * @param collisionCount the Deployment's status.collisionCount
  */
 export function podTemplateHash(template: PodTemplateSpec, collisionCount = 0): string {
@@ -178,9 +178,8 @@ export function podTemplateHash(template: PodTemplateSpec, collisionCount = 0): 
 }
 
 /**
- * FNV-1a over a value's JSON with sorted keys, in characters safe for names: the same value gives the same hash whatever
- * the order of its keys.
- * @param collisionCount how many names were found taken by other values before
+ * Returns an FNV-1a hash of a value's JSON in name-safe characters. It does not depend on key order.
+ * @param collisionCount the number of earlier name collisions, which changes the hash
  */
 export function nameHash(value: unknown, collisionCount = 0): string {
   let hash = fnv1a(0x811c9dc5, sortedJson(value));
@@ -209,18 +208,18 @@ export function sortedJson(value: unknown): string {
   return `{${parts.join(",")}}`;
 }
 
-/** These annotations mark static pods: the pod that a mirror stands for, where its kubelet read it, and when. */
+/** Static pod annotations: the pod that a mirror pod represents, its config source and hash, and when it was read. */
 export const mirrorAnnotation = "kubernetes.io/config.mirror";
 export const sourceAnnotation = "kubernetes.io/config.source";
 export const configHashAnnotation = "kubernetes.io/config.hash";
 export const seenAnnotation = "kubernetes.io/config.seen";
 
-/** Whether it only shows in the API what a kubelet runs by itself. */
+/** Returns whether the pod is the API's mirror of a static pod. */
 export function isMirrorPod(pod: Readonly<Pod>): boolean {
   return pod.metadata?.annotations?.[mirrorAnnotation] !== undefined;
 }
 
-/** Whether a kubelet runs it without having been told by the API. */
+/** Returns whether the kubelet got the pod from a source other than the apiserver. */
 export function isStaticPod(pod: Readonly<Pod>): boolean {
   const source = pod.metadata?.annotations?.[sourceAnnotation];
   return source !== undefined && source !== "api";
@@ -228,7 +227,7 @@ export function isStaticPod(pod: Readonly<Pod>): boolean {
 
 const systemCriticalPriority = 2_000_000_000;
 
-/** One that a node keeps whatever it lacks. */
+/** Returns whether the pod is critical, so that a node keeps it even under resource pressure. */
 export function isCriticalPod(pod: Readonly<Pod>): boolean {
   return isStaticPod(pod) || isMirrorPod(pod) || (pod.spec?.priority ?? 0) >= systemCriticalPriority;
 }

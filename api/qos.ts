@@ -7,9 +7,9 @@ export type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 const computeResources = ["cpu", "memory"] as const;
 
 /**
- * The quality-of-service class, from cpu and memory alone: BestEffort asks for nothing, Guaranteed has equal requests
- * and limits for both in every container, the rest is Burstable. Pod-level resources, where given, decide instead.
- * Quantities must be valid. @see kubernetes.io/docs/concepts/workloads/pods/pod-qos
+ * Returns the QoS class, from cpu and memory only: BestEffort with no requests or limits, Guaranteed if every container
+ * has equal requests and limits for both, otherwise Burstable. Pod-level resources take precedence. Quantities must be
+ * valid. @see kubernetes.io/docs/concepts/workloads/pods/pod-qos
  */
 export function podQosClass(pod: Pod): QosClass {
   const spec = pod.spec;
@@ -45,7 +45,7 @@ function classOf(all: readonly ResourceRequirements[]): QosClass {
   return "Guaranteed";
 }
 
-/** Adds a positive amount and says whether there was one. */
+/** Adds `list[name]` to `sum` if it is positive, and returns whether it was. */
 function addTo(sum: Map<string, Quantity>, name: string, list: Record<string, string> | undefined): boolean {
   const text = list?.[name];
   if (text === undefined) return false;

@@ -9,11 +9,11 @@ export interface Quantity {
   /** The amount times 10^9. */
   readonly nanos: bigint;
   readonly format: QuantityFormat;
-  /** The text it was read from, where upstream keeps that text instead of the canonical one. */
+  /** The original text, in the cases where upstream preserves it instead of canonicalizing. */
   readonly text?: string;
 }
 
-/** Text that is no quantity; the message is upstream's. */
+/** Thrown for an invalid quantity, with upstream's message. */
 export class QuantityError extends Error {
   override readonly name = "QuantityError";
 }
@@ -22,7 +22,7 @@ const nano = 1_000_000_000n;
 const int64Max = 2n ** 63n - 1n;
 /** Longer texts are refused before any arithmetic: no real amount needs them. */
 const lengthMax = 256;
-/** `1e300` is a bigger number than any machine's; without a bound, `1e999999999` would fill the memory. */
+/** Caps the exponent, because expanding `1e999999999` would exhaust memory. */
 const exponentMax = 256;
 
 const decimalSuffixes: ReadonlyMap<string, number> = new Map([
@@ -73,19 +73,19 @@ function readSuffix(suffix: string): Scale {
 /** Upstream's scanner takes an empty number for zero, so "Mi" and "." are quantities. */
 const shape = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*[-+]?[0-9]*)$/;
 
-/** Quantities read before: those of one workload, or of one kind of node, are the same few texts again and again. */
-const known = new Map<string, Quantity>();
-const knownMax = 1_024;
-const knownLengthMax = 16;
+/** Caches parsed quantities, since workloads and nodes repeat the same few strings. */
+const parseCache = new Map<string, Quantity>();
+const cacheSizeMax = 1_024;
+const cachedLengthMax = 16;
 
 /** @throws QuantityError */
 export function parseQuantity(text: string): Quantity {
-  const before = known.get(text);
+  const before = parseCache.get(text);
   if (before !== undefined) return before;
   const quantity = readQuantity(text);
-  if (text.length > knownLengthMax) return quantity;
-  if (known.size >= knownMax) known.clear();
-  known.set(text, quantity);
+  if (text.length > cachedLengthMax) return quantity;
+  if (parseCache.size >= cacheSizeMax) parseCache.clear();
+  parseCache.set(text, quantity);
   return quantity;
 }
 
@@ -104,11 +104,11 @@ function readQuantity(text: string): Quantity {
   } else {
     const shift = exponent - fraction.length + 9;
     if (shift >= 0) nanos = digits * 10n ** BigInt(shift);
-    // A digit below nano rounds away from zero: whoever asks for some gets some.
+    // Round digits below nano away from zero, so that a nonzero amount never becomes zero.
     else if (-shift > lengthMax) nanos = digits === 0n ? 0n : 1n;
     else nanos = ceilingDivide(digits, 10n ** BigInt(-shift));
   }
-  // Upstream keeps the text as it came when its fast path finds it canonical enough.
+  // Upstream preserves the original text when its fast path considers it canonical.
   const kept = keepsText(format, exponent, whole, fraction, digits);
   const small = format === "BinarySI" && nanos > 0n && nanos < nano;
   const quantity = { nanos: negative ? -nanos : nanos, format: small ? "DecimalSI" as const : format };
@@ -132,7 +132,7 @@ function keepsText(
   return scale % 3 === 0 && !shifted.endsWith("000") && !shifted.startsWith("0");
 }
 
-/** The quantity of `text`, or undefined when it is none. */
+/** Parses a quantity, or returns undefined if it is invalid. */
 export function tryParseQuantity(text: string): Quantity | undefined {
   try {
     return parseQuantity(text);
@@ -146,7 +146,7 @@ function ceilingDivide(dividend: bigint, divisor: bigint): bigint {
   return (dividend + divisor - 1n) / divisor;
 }
 
-/** Canonical text: no fraction, the largest suffix that loses nothing. */
+/** Formats a quantity canonically: an integer with the largest suffix that keeps it exact. */
 export function formatQuantity(quantity: Quantity): string {
   if (quantity.text !== undefined) return quantity.text;
   const { nanos } = quantity;
@@ -188,7 +188,7 @@ export function quantityFromMilli(milli: number | bigint, format: QuantityFormat
   return { nanos: BigInt(milli) * 1_000_000n, format };
 }
 
-/** Below, at or above zero: -1, 0, 1. */
+/** Returns -1, 0 or 1 if `a` is less than, equal to or greater than `b`. */
 export function compareQuantities(a: Quantity, b: Quantity): -1 | 0 | 1 {
   return a.nanos < b.nanos ? -1 : a.nanos > b.nanos ? 1 : 0;
 }
@@ -202,17 +202,17 @@ export function subtractQuantities(a: Quantity, b: Quantity): Quantity {
   return { nanos: a.nanos - b.nanos, format: a.nanos === 0n ? b.format : a.format };
 }
 
-/** Thousandths, rounded away from zero; beyond 2^53 - 1 it stays there. */
+/** Returns the value in thousandths, rounded away from zero and clamped to the safe integer range. */
 export function milliValue(quantity: Quantity): number {
   return scaledValue(quantity.nanos, 1_000_000n);
 }
 
-/** Whole units, rounded away from zero; beyond 2^53 - 1 it stays there. */
+/** Returns the value in whole units, rounded away from zero and clamped to the safe integer range. */
 export function integerValue(quantity: Quantity): number {
   return scaledValue(quantity.nanos, nano);
 }
 
-/** Whole units, rounded away from zero, exactly. */
+/** Returns the value in whole units as a bigint, rounded away from zero. */
 export function bigValue(quantity: Quantity): bigint {
   const { nanos } = quantity;
   return nanos < 0n ? -ceilingDivide(-nanos, nano) : ceilingDivide(nanos, nano);
@@ -224,7 +224,7 @@ function scaledValue(nanos: bigint, unit: bigint): number {
   return Number(value > limit ? limit : value < -limit ? -limit : value);
 }
 
-/** {@linkcode milliValue} of a text, without bigint for the everyday ones (`2`, `500m`). @throws QuantityError */
+/** Parses text to its {@linkcode milliValue}, with a fast path for forms like `2` and `500m`. @throws QuantityError */
 export function parseMilli(text: string): number {
   const last = text.charCodeAt(text.length - 1);
   if (last >= 0x30 && last <= 0x39) {
@@ -235,7 +235,9 @@ export function parseMilli(text: string): number {
   return milliValue(parseQuantity(text));
 }
 
-/** {@linkcode integerValue} of a text, without bigint for the everyday ones (`10`, `128Mi`). @throws QuantityError */
+/**
+ * Parses text to its {@linkcode integerValue}, with a fast path for forms like `10` and `128Mi`. @throws QuantityError
+ */
 export function parseInteger(text: string): number {
   const length = text.length;
   if (length > 0 && length <= 12 && isDigits(text, length)) return Number(text);

@@ -1,5 +1,5 @@
 /**
- * "true" on a pod: its startup probes give no Unhealthy Event until half of their failure threshold is used up. A program that
- * is merely starting is no reason for a warning.
+ * If "true" on a pod, failed startup probes emit no Unhealthy Event until they reach half the failure threshold, so
+ * that a normal startup causes no warning.
  */
 export const quietStartupAnnotation = "sauropod.dev/quiet-startup";

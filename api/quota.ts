@@ -1,6 +1,6 @@
 /**
- * This module computes the usage that objects count as in a ResourceQuota. Admission and the quota controller must
- * agree, so both use it. The quantities in its arguments must be valid.
+ * Computes what objects count toward a ResourceQuota. Admission and the quota controller must agree, so both use this
+ * module. Quantities in the arguments must be valid.
  * @see kubernetes pkg/quota/v1/evaluator/core
  */
 import type {
@@ -41,7 +41,7 @@ export function usageOf(info: ResourceInfo, object: Readonly<KubeObject>, now: n
 
 const one = quantityFromInteger(1);
 
-/** `count/pods`, `count/deployments.apps` */
+/** Returns a resource's object count name, such as `count/pods` or `count/deployments.apps`. */
 function countName({ group, resource }: ResourceInfo): string {
   return `count/${group === "" ? resource : `${resource}.${group}`}`;
 }
@@ -54,7 +54,7 @@ const shortCounts: ReadonlySet<string> = new Set([
   "secrets",
 ]);
 
-/** Pods that have ended, or should have by now, cost nothing but their count. */
+/** Returns false for pods that are terminal or past their grace period. Those count only toward `count/pods`. */
 function isCharged(pod: Pod, now: number): boolean {
   const phase = pod.status?.phase;
   if (phase === "Failed" || phase === "Succeeded") return false;
@@ -96,7 +96,7 @@ const storageClassSuffix = ".storageclass.storage.k8s.io/";
 function addClaim(used: Map<string, Quantity>, { spec }: PersistentVolumeClaim): void {
   const text = spec?.resources?.requests?.["storage"];
   const className = spec?.storageClassName ?? "";
-  // Whole bytes, as quotas are.
+  // Round up to whole bytes, the unit of storage quotas.
   const storage = text === undefined ? undefined : quantityFromInteger(bigValue(parseQuantity(text)), "BinarySI");
   for (const prefix of className === "" ? [""] : ["", `${className}${storageClassSuffix}`]) {
     used.set(`${prefix}persistentvolumeclaims`, one);
@@ -104,7 +104,7 @@ function addClaim(used: Map<string, Quantity>, { spec }: PersistentVolumeClaim):
   }
 }
 
-/** Whether objects of this kind can count in anything that the quota names. */
+/** Returns whether objects of this resource count toward the quota resource `name`. */
 export function countsIn(info: ResourceInfo, name: string): boolean {
   if (name === countName(info)) return true;
   if (name.startsWith("count/")) return false;
@@ -121,7 +121,7 @@ export function countsIn(info: ResourceInfo, name: string): boolean {
   }
 }
 
-/** Whether the object is one of those that the quota's scopes pick. */
+/** Returns whether the object matches all of the quota's scopes. */
 export function inScope(quota: Readonly<ResourceQuota>, info: ResourceInfo, object: Readonly<KubeObject>): boolean {
   return scopesOf(quota).every((scope) => info === pods && podMatches(scope, object as Pod));
 }
@@ -178,8 +178,8 @@ function crossesNamespaces({ spec }: Pod): boolean {
   return terms.some((term) => (term.namespaces ?? []).length > 0 || term.namespaceSelector !== undefined);
 }
 
-/** Quotas on cpu and memory ask every container to say what it wants of them. */
-const mustBeSaid: ReadonlySet<string> = new Set([
+/** If a quota limits one of these, every container must specify it. */
+const requiredResources: ReadonlySet<string> = new Set([
   "cpu",
   "limits.cpu",
   "limits.memory",
@@ -189,12 +189,12 @@ const mustBeSaid: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Lists the requests and limits that the pod's containers must specify and do not, in upstream's words, or returns "".
- * @param names what is limited
+ * Returns upstream's message listing the requests and limits that the pod's containers must set but do not, or "".
+ * @param names the resources that the quota limits
  */
 export function unsaidText(pod: Readonly<Pod>, names: readonly string[]): string {
   const containers = [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []];
-  const parts = names.filter((name) => mustBeSaid.has(name)).sort().flatMap((name) => {
+  const parts = names.filter((name) => requiredResources.has(name)).sort().flatMap((name) => {
     const [kind, resource] = name.startsWith("limits.")
       ? ["limits", name.slice("limits.".length)] as const
       : ["requests", name.replace(/^requests\./, "")] as const;

@@ -1,7 +1,4 @@
-/**
- * The scheduler sets this finalizer when it allocates a ResourceClaim, and the controller removes it when it frees the
- * claim.
- */
+/** The scheduler adds this finalizer when it allocates a ResourceClaim. The controller removes it on deallocation. */
 
 export const allocatedFinalizer = "resource.kubernetes.io/delete-protection";
 /** The largest number of entries in `status.reservedFor`. */

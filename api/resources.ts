@@ -25,9 +25,9 @@ export interface ResourceInfo {
   readonly categories: readonly string[];
   /** Sub-resources by name, e.g. `status`, `scale`, `binding`, `log`, `exec`. */
   readonly subresources: readonly string[];
-  /** Key into the schema table, e.g. `io.k8s.api.apps.v1.Deployment`; no table has the types of custom resources. */
+  /** The schema table key, e.g. `io.k8s.api.apps.v1.Deployment`. Custom resource types are not in the tables. */
   readonly type: string;
-  /** Where it is not the kind with `List` after it. */
+  /** Set only if it differs from the kind followed by `List`. */
   readonly listKind?: string;
 }
 
@@ -73,8 +73,8 @@ function packageOf(group: string): string {
   }
 }
 
-/** The resources that are defined below, in their order. */
-const known: ResourceInfo[] = [];
+/** Collects the resources defined below, in order. */
+const definedResources: ResourceInfo[] = [];
 
 /** Describes a built-in resource, whose plural follows from its kind. */
 function builtIn(apiVersion: string, kind: string, more?: More): ResourceInfo {
@@ -87,11 +87,11 @@ function builtIn(apiVersion: string, kind: string, more?: More): ResourceInfo {
 /** Describes a built-in resource that is always stored and served, and adds it to {@linkcode resources}. */
 function define(apiVersion: string, kind: string, more?: More): ResourceInfo {
   const info = builtIn(apiVersion, kind, more);
-  known.push(info);
+  definedResources.push(info);
   return info;
 }
 
-// In discovery order: of the versions of one resource that first by which it is stored.
+// The definitions below are in discovery order, with each resource's storage version first.
 
 export const configMaps: ResourceInfo = define("v1", "ConfigMap", { shortNames: ["cm"] });
 export const endpoints: ResourceInfo = define("v1", "Endpoints", { shortNames: ["ep"] });
@@ -182,7 +182,7 @@ export const horizontalPodAutoscalers: ResourceInfo = define("autoscaling/v2", "
   categories: ["all"],
   subresources: ["status"],
 });
-/** The same objects as {@linkcode horizontalPodAutoscalers}, with the rest in annotations. */
+/** The autoscaling/v1 view of {@linkcode horizontalPodAutoscalers}, with newer fields in annotations. */
 export const firstHorizontalPodAutoscalers: ResourceInfo = define("autoscaling/v1", "HorizontalPodAutoscaler", {
   shortNames: ["hpa"],
   categories: ["all"],
@@ -282,7 +282,7 @@ export const priorityClasses: ResourceInfo = define("scheduling.k8s.io/v1", "Pri
 });
 export const leases: ResourceInfo = define("coordination.k8s.io/v1", "Lease");
 export const runtimeClasses: ResourceInfo = define("node.k8s.io/v1", "RuntimeClass", { namespaced: false });
-/** The same objects as {@linkcode events}, under other names. */
+/** The events.k8s.io view of {@linkcode events}, with different field names. */
 export const newEvents: ResourceInfo = define("events.k8s.io/v1", "Event", { shortNames: ["ev"] });
 export const endpointSlices: ResourceInfo = define("discovery.k8s.io/v1", "EndpointSlice");
 export const flowSchemas: ResourceInfo = define("flowcontrol.apiserver.k8s.io/v1", "FlowSchema", {
@@ -300,9 +300,9 @@ export const resourceClaimTemplates: ResourceInfo = define("resource.k8s.io/v1",
 export const resourceSlices: ResourceInfo = define("resource.k8s.io/v1", "ResourceSlice", { namespaced: false });
 
 /** Every stored resource that this repository's own components know by name; `api/kinds/mod.ts` lists all that are served. */
-export const resources: readonly ResourceInfo[] = known;
+export const resources: readonly ResourceInfo[] = definedResources;
 
-// Behind feature gates: api/kinds/gated.ts.
+// The next five resources are served only behind feature gates. See api/kinds/gated.ts.
 
 export const clusterTrustBundles: ResourceInfo = builtIn("certificates.k8s.io/v1beta1", "ClusterTrustBundle", {
   namespaced: false,
@@ -333,7 +333,7 @@ export const subjectAccessReviews: ResourceInfo = builtIn("authorization.k8s.io/
   namespaced: false,
 });
 
-/** Questions that a POST answers; nothing of them is stored. */
+/** Review resources: a POST returns a result, and nothing is stored. */
 export const reviews: readonly ResourceInfo[] = [
   selfSubjectReviews,
   tokenReviews,
@@ -343,7 +343,7 @@ export const reviews: readonly ResourceInfo[] = [
   subjectAccessReviews,
 ];
 
-/** Every resource that has a path, in discovery order. */
+/** Every served resource, in discovery order. */
 export const served: readonly ResourceInfo[] = withReviews(resources);
 
 /**

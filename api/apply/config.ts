@@ -1,11 +1,11 @@
-/** An applied configuration as it was sent. Unlike a decoded object it may say `null`, `{}` and `[]`, and own them. */
+/** Helpers for raw apply configurations. Unlike decoded objects, these can contain and own `null`, `{}` and `[]`. */
 import { goValue } from "../go_text.ts";
 import { isRecord, type Json, setOwn } from "../json_value.ts";
 import { printElement } from "./field_set.ts";
 import type { ApplyType } from "./types.ts";
 import { childType, itemKey } from "./walk.ts";
 
-/** Messages stay short whatever is sent. */
+/** Caps the length of the error message for large invalid inputs. */
 const problemsMax = 100;
 
 /** Lists the problems that keep `config` from being merged, in the words of upstream's structured-merge-diff. */

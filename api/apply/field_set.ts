@@ -1,11 +1,11 @@
 import { quote } from "../go_text.ts";
 
 /**
- * A set of paths into an object, as a tree. Children are keyed as FieldsV1 writes them (KEP-555): `f:NAME` a field or
- * map key, `k:{JSON}` an item of a keyed list, `v:JSON` an item of a set, `i:N` an index.
+ * A set of field paths, stored as a tree. Child keys use the FieldsV1 format (KEP-555): `f:NAME` for a field or map
+ * key, `k:{JSON}` for a keyed list item, `v:JSON` for a set item, `i:N` for an index.
  */
 export interface FieldSet {
-  /** Whether the path that ends here is in the set; it says nothing of the paths below. */
+  /** Whether the path that ends at this node is in the set, regardless of its descendants. */
   member: boolean;
   readonly children: Map<string, FieldSet>;
 }
@@ -22,7 +22,7 @@ export function isEmpty(set: FieldSet): boolean {
   return true;
 }
 
-/** Changes `set`. */
+/** Adds `path` to `set` in place. */
 export function insert(set: FieldSet, path: readonly string[]): void {
   let at = set;
   for (const element of path) {
@@ -42,7 +42,7 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   return all;
 }
 
-/** Exactly the paths of `b` leave: what lies below one of them stays. */
+/** Returns `a` without the exact paths in `b`. Descendants of a removed path are kept. */
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
   const left: FieldSet = { member: a.member && !b.member, children: new Map() };
   for (const [key, child] of a.children) {
@@ -73,7 +73,7 @@ export function equalSets(a: FieldSet, b: FieldSet): boolean {
   return true;
 }
 
-/** The set with every field that leads to one of its paths: who owns a part of a structure holds on to the structure. */
+/** Returns the set plus the parent fields of its paths, so that owning a field keeps its parent struct. */
 export function withNamedParents(set: FieldSet): FieldSet {
   const grown: FieldSet = { member: set.member, children: new Map() };
   for (const [key, child] of set.children) {
@@ -84,7 +84,7 @@ export function withNamedParents(set: FieldSet): FieldSet {
   return grown;
 }
 
-/** Keys sorted, as upstream writes them. A path with nothing below it is `{}`; one with something below it has a `.`. */
+/** Encodes a set with sorted keys, like upstream. A leaf is `{}`; a member with children has a `.` key. */
 export function toFieldsV1(set: FieldSet): FieldsV1 {
   const json: FieldsV1 = {};
   if (set.member && set.children.size > 0) json["."] = {};
@@ -92,7 +92,7 @@ export function toFieldsV1(set: FieldSet): FieldsV1 {
   return json;
 }
 
-/** Null when `value` is no FieldsV1. */
+/** Decodes a FieldsV1 value, or returns null if it is malformed. */
 export function fromFieldsV1(value: unknown, depth = 0): FieldSet | null {
   if (typeof value !== "object" || value === null || Array.isArray(value) || depth > 64) return null;
   const set = emptySet();

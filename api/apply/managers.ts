@@ -18,16 +18,16 @@ export interface FieldManager {
   readonly operation: "Apply" | "Update";
   readonly apiVersion: string;
   readonly subresource: string;
-  /** RFC 3339; undefined where no one wrote one. */
+  /** An RFC 3339 timestamp, or undefined if the entry has none. */
   readonly time: string | undefined;
   readonly fields: FieldSet;
 }
 
-/** Updating managers that are told apart; older ones are merged into one. Upstream's DefaultMaxUpdateManagers. */
+/** The limit on Update managers; older ones are merged. Matches upstream's DefaultMaxUpdateManagers. */
 const maxUpdateManagers = 10;
-const ancient = "ancient-changes";
+const mergedManagerName = "ancient-changes";
 
-/** Null when an entry cannot be read: what a client sent is then taken for nothing. */
+/** Decodes managedFields. Returns null if any entry is malformed, so that the client's list is ignored. */
 export function decodeManagers(entries: readonly ManagedFieldsEntry[] | undefined): FieldManager[] | null {
   const managers: FieldManager[] = [];
   for (const entry of entries ?? []) {
@@ -42,9 +42,9 @@ export function decodeManagers(entries: readonly ManagedFieldsEntry[] | undefine
   return managers;
 }
 
-/** In upstream's order: Apply before Update, then the older first, then by name. */
+/** Encodes managedFields in upstream's order: Apply before Update, then oldest first, then by name. */
 export function encodeManagers(managers: readonly FieldManager[]): ManagedFieldsEntry[] {
-  return bounded(managers.filter((it) => !isEmpty(it.fields))).sort(inOrder).map((it) => ({
+  return capUpdateManagers(managers.filter((it) => !isEmpty(it.fields))).sort(compareManagers).map((it) => ({
     manager: it.manager,
     operation: it.operation,
     apiVersion: it.apiVersion,
@@ -55,15 +55,15 @@ export function encodeManagers(managers: readonly FieldManager[]): ManagedFields
   }));
 }
 
-function inOrder(a: FieldManager, b: FieldManager): number {
+function compareManagers(a: FieldManager, b: FieldManager): number {
   return compareStrings(a.operation, b.operation) || compareStrings(a.time ?? "", b.time ?? "") ||
     compareStrings(a.manager, b.manager) || compareStrings(a.apiVersion, b.apiVersion) ||
     compareStrings(a.subresource, b.subresource);
 }
 
-/** The oldest updating managers of one version become one, until no more than the bound are left. */
-function bounded(managers: readonly FieldManager[]): FieldManager[] {
-  const updaters = managers.filter((it) => it.operation === "Update").sort(inOrder);
+/** Merges the oldest Update managers, per API version, to stay within `maxUpdateManagers`. */
+function capUpdateManagers(managers: readonly FieldManager[]): FieldManager[] {
+  const updaters = managers.filter((it) => it.operation === "Update").sort(compareManagers);
   const excess = updaters.length - maxUpdateManagers;
   if (excess <= 0) return [...managers];
   const kept = managers.filter((it) => !updaters.slice(0, excess + 1).includes(it));
@@ -71,12 +71,12 @@ function bounded(managers: readonly FieldManager[]): FieldManager[] {
   for (const old of updaters.slice(0, excess + 1)) {
     const before = merged.get(old.apiVersion);
     const fields = before === undefined ? old.fields : union(before.fields, old.fields);
-    merged.set(old.apiVersion, { ...old, manager: ancient, subresource: "", fields });
+    merged.set(old.apiVersion, { ...old, manager: mergedManagerName, subresource: "", fields });
   }
   return [...kept, ...merged.values()];
 }
 
-/** One field manager among the others. An applier has one entry whatever version it applied in. */
+/** Returns whether two entries identify the same manager. The API version is ignored for Apply managers. */
 export function isSame(a: FieldManager, b: Omit<FieldManager, "fields" | "time">): boolean {
   return a.manager === b.manager && a.operation === b.operation && a.subresource === b.subresource &&
     (a.operation === "Apply" || a.apiVersion === b.apiVersion);
@@ -90,7 +90,7 @@ export function sameManagers(a: readonly FieldManager[], b: readonly FieldManage
   });
 }
 
-/** `metadata.managedFields: [{}]` asks for the tracking to end. */
+/** Returns whether the entries are `[{}]`, which is how a client clears managedFields. */
 export function isReset(entries: readonly ManagedFieldsEntry[] | undefined): boolean {
   return entries?.length === 1 && equalJson(entries[0], {});
 }

@@ -3,9 +3,9 @@ import type { ApplyType } from "./types.ts";
 import type { FieldSet } from "./field_set.ts";
 import { childType, isLeaf, itemKey, itemsByKey } from "./walk.ts";
 
-/** `config` over `live`: what it names wins, everything else stays. Neither is changed; parts may be shared. */
+/** Merges `config` into `live`, with `config` taking precedence. The result may share parts of both inputs. */
 export function mergeValues(live: unknown, config: unknown, type: ApplyType): unknown {
-  // A null replaces what is owned as a whole, and says nothing of what is owned by its parts.
+  // A null replaces an atomic value but leaves a granular one unchanged.
   if (config === undefined || (config === null && !isLeaf(type, live))) return live;
   if (live === undefined || live === null || isLeaf(type, config) || isLeaf(type, live)) return config;
   if (type.kind === "list") return mergeLists(live as readonly unknown[], config as readonly unknown[], type);
@@ -18,7 +18,7 @@ export function mergeValues(live: unknown, config: unknown, type: ApplyType): un
   return merged;
 }
 
-/** The places where `config` sets a list, a map or a structure that is owned as a whole. */
+/** Returns the paths at which `config` sets an atomic list, map or struct. */
 export function atomicPaths(config: unknown, type: ApplyType, path = ""): string[] {
   if (typeof config !== "object" || config === null) return [];
   if (isLeaf(type, config)) return [path];
@@ -33,7 +33,7 @@ export function atomicPaths(config: unknown, type: ApplyType, path = ""): string
   });
 }
 
-/** Items that only `live` has keep their place among the others; the rest follows the order of `config`. */
+/** Merges keyed lists in the order of `config`. Items found only in `live` keep their relative position. */
 function mergeLists(live: readonly unknown[], config: readonly unknown[], type: ApplyType & { kind: "list" }) {
   const mine = itemsByKey(type, live);
   const theirs = itemsByKey(type, config);
@@ -56,7 +56,7 @@ function mergeLists(live: readonly unknown[], config: readonly unknown[], type: 
   return merged;
 }
 
-/** `value` without the paths of `set`, and without containers that this leaves empty. Undefined: nothing is left. */
+/** Removes the paths in `set`, and containers left empty, from a copy of `value`. Returns undefined if empty. */
 export function removePaths(value: unknown, set: FieldSet, type: ApplyType): unknown {
   if (set.children.size === 0 || isLeaf(type, value)) return value;
   if (type.kind === "list") {

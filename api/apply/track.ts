@@ -6,8 +6,8 @@ import { mergeValues, removePaths } from "./merge.ts";
 import type { ApplyType } from "./types.ts";
 import { compareValues, type Comparison, createdFields, fieldSetOf } from "./walk.ts";
 
-/** Fields that no one owns: they name the object, or only the server sets them. */
-const unowned: ReadonlySet<string> = new Set([
+/** Metadata fields that no manager owns, because they identify the object or are set by the server. */
+const unownedFields: ReadonlySet<string> = new Set([
   "clusterName",
   "creationTimestamp",
   "generation",
@@ -19,12 +19,12 @@ const unowned: ReadonlySet<string> = new Set([
   "uid",
 ]);
 
-/** `object` without what no one owns. A shallow copy. */
+/** Returns a shallow copy of `object` without the fields that no manager can own. */
 export function ownable(object: unknown): Json {
   if (!isRecord(object)) return {};
   const { apiVersion: _apiVersion, kind: _kind, metadata, ...rest } = object;
   const meta: Json = {};
-  for (const [name, value] of Object.entries(record(metadata))) if (!unowned.has(name)) setOwn(meta, name, value);
+  for (const [name, value] of Object.entries(record(metadata))) if (!unownedFields.has(name)) setOwn(meta, name, value);
   return Object.keys(meta).length === 0 ? rest : { ...rest, metadata: meta };
 }
 
@@ -33,11 +33,14 @@ export interface Writer {
   readonly manager: string;
   readonly apiVersion: string;
   readonly subresource: string;
-  /** RFC 3339, seconds. */
+  /** An RFC 3339 timestamp with second precision. */
   readonly time: string;
 }
 
-/** The owners after a write by any verb but apply: whoever changed a field has it. @param before null for a create */
+/**
+ * Returns the managers after a non-apply write: the writer takes ownership of the fields it changed.
+ * @param before null for a create
+ */
 export function trackUpdate(
   managers: readonly FieldManager[],
   writer: Writer,
@@ -62,7 +65,7 @@ export function trackUpdate(
   return [...next, { ...self, fields: union(kept, taken) }];
 }
 
-/** The one owner of a new object's fields. @param blank the kind's object with nothing set */
+/** Returns the managedFields of a newly created object. @param blank an empty object of the same kind */
 export function trackNew(writer: Writer, object: unknown, type: ApplyType, blank: Json): ManagedFieldsEntry[] {
   const fieldsV1 = createdFields(ownable(object), type, blank);
   if (Object.keys(fieldsV1).length === 0) return [];
@@ -77,13 +80,13 @@ export type Applied =
 export interface ApplyOptions {
   readonly writer: Writer;
   readonly force: boolean;
-  /** Top-level fields that this endpoint does not write: what an applier says of them does not count. */
+  /** Selects the top-level fields that this endpoint does not write. They are dropped from the configuration. */
   readonly ignored: (field: string) => boolean;
 }
 
 /**
- * Server-side apply: `config` over `live`, without what the applier named last time and no longer does, unless others
- * own it too. A field that changes and belongs to someone else is a conflict, or with force changes hands.
+ * Performs server-side apply. Merges `config` into `live` and removes fields that the applier no longer sets, unless
+ * another manager owns them. Changing another manager's field is a conflict, unless forced.
  * @param live {} for an object that does not exist yet
  */
 export function applyConfig(
@@ -104,7 +107,7 @@ export function applyConfig(
   const changes = compareValues(ownable(live), ownable(object), type);
   const conflicts = conflictsOf(others, self, union(changes.added, changes.modified));
   if (conflicts.length > 0 && !options.force) return { kind: "conflict", conflicts };
-  return { kind: "applied", object, managers: [...handedOver(others, changes), owner()] };
+  return { kind: "applied", object, managers: [...withoutChangedFields(others, changes), owner()] };
 
   function owner(): FieldManager {
     return { ...self, time: isUnchanged(changes) ? before?.time : options.writer.time, fields: claimed };
@@ -124,8 +127,8 @@ function pruned(
   return isRecord(left) ? left : {};
 }
 
-/** Changed fields leave their former owners, removed ones leave everyone. */
-function handedOver(managers: readonly FieldManager[], changes: Comparison): FieldManager[] {
+/** Removes the added, modified and removed fields from every manager's field set. */
+function withoutChangedFields(managers: readonly FieldManager[], changes: Comparison): FieldManager[] {
   const lost = union(union(changes.added, changes.modified), changes.removed);
   return managers.map((it) => ({ ...it, fields: difference(it.fields, lost) })).filter((it) => !isEmpty(it.fields));
 }

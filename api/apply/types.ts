@@ -1,18 +1,18 @@
 import { type FieldSchema, type FieldType, findSchema, schemaOf } from "../schema.ts";
 
 /**
- * How server-side apply takes a value apart (KEP-555): what is owned as a whole, and what by its parts. Built-in kinds
- * have theirs from the schema tables; a custom resource's is made from its own schema.
+ * Describes which parts of a value server-side apply treats as atomic or granular (KEP-555). It is derived from the
+ * schema tables for built-in kinds, and from the CRD's schema for custom resources.
  */
 export type ApplyType =
-  /** @property of absent where any value goes, as for a quantity */
+  /** A scalar. `of` is absent if any type is allowed, as for a quantity. */
   | { readonly kind: "scalar"; readonly of?: "string" | "number" | "boolean" | "any" }
-  /** No schema: maps by key, lists as a whole. */
+  /** A value without a schema: its maps are granular and its lists are atomic. */
   | { readonly kind: "untyped" }
   | {
     readonly kind: "struct";
     readonly atomic: boolean;
-    /** Undefined for a name that the schema does not have. */
+    /** Returns a field's type, or undefined if the schema has no such field. */
     readonly field: (name: string) => ApplyType | undefined;
   }
   | { readonly kind: "map"; readonly atomic: boolean; readonly of: ApplyType }
@@ -26,23 +26,23 @@ export type ApplyType =
 
 export interface ListKey {
   readonly name: string;
-  /** The key's value for an item that leaves it out. */
+  /** The value used when a list item omits this key. */
   readonly default?: string | number;
 }
 
-/** Also for the opaque JSON in built-in kinds, which is owned as a whole. */
+/** Also used for opaque JSON in built-in kinds, which is atomic. */
 const scalar: ApplyType = { kind: "scalar" };
 export const untyped: ApplyType = { kind: "untyped" };
 
-/** Made at the first use of a type; a memo of the generated tables. */
-const known = new Map<string, ApplyType>();
+/** Caches the types built from the generated schema tables. */
+const typeCache = new Map<string, ApplyType>();
 
-/** @param type full type name; one that is not in the tables has no schema */
+/** Returns the apply type for a fully qualified type name, or `untyped` if the name is unknown. */
 export function applyTypeOf(type: string): ApplyType {
-  let found = known.get(type);
+  let found = typeCache.get(type);
   if (found === undefined) {
     found = findSchema(type) === undefined ? untyped : structOf(type, undefined);
-    known.set(type, found);
+    typeCache.set(type, found);
   }
   return found;
 }

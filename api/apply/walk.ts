@@ -3,7 +3,7 @@ import { equalJson, isRecord, type Json } from "../json_value.ts";
 import type { ApplyType } from "./types.ts";
 import { emptySet, type FieldSet, type FieldsV1, insert } from "./field_set.ts";
 
-/** The type behind one field or key of a value; undefined: not in the schema. */
+/** Returns the type of a field or map entry, or undefined if it is not in the schema. */
 export function childType(type: ApplyType, name: string): ApplyType | undefined {
   switch (type.kind) {
     case "struct":
@@ -32,7 +32,7 @@ export function isLeaf(type: ApplyType, value: unknown): boolean {
   }
 }
 
-/** How an item of a keyed list or of a set is named in a path. */
+/** Returns the FieldsV1 path element that identifies an item of a keyed list or set. */
 export function itemKey(type: ApplyType & { kind: "list" }, item: unknown): string {
   if (type.listType !== "map") return `v:${jsonText(item)}`;
   const names: Record<string, unknown> = {};
@@ -73,7 +73,7 @@ function claim(node: FieldSet, value: unknown, type: ApplyType): void {
     if (innerType !== undefined && inner !== null) claim(child, inner, innerType);
     const isField = type.kind === "struct" && innerType !== undefined;
     if (!isField || inner === null || (isRecord(inner) && Object.keys(inner).length === 0)) child.member = true;
-    // An empty keyed list claims nothing, nor does what holds only that.
+    // Drop fields that claim nothing, such as an empty keyed list or a struct that contains only one.
     if (!child.member && child.children.size === 0) node.children.delete(`f:${name}`);
   }
 }
@@ -155,7 +155,7 @@ function compare(found: Comparison, path: string[], before: unknown, after: unkn
       if (!Object.hasOwn(mine, name)) stepField(found, path, name, undefined, theirs[name], type);
     }
   }
-  // Every object has metadata, so no one adds it.
+  // The root and its metadata always exist, so they are never reported as added or removed.
   if (path.length === 0 || (path.length === 1 && path[0] === "f:metadata")) return;
   if (before === undefined) insert(found.added, path);
   else if (after === undefined) insert(found.removed, path);
@@ -176,7 +176,7 @@ function step(found: Comparison, path: string[], key: string, before: unknown, a
   path.pop();
 }
 
-/** Items that share a key, such as two `env` entries of one name, are owned together and as a whole: as a list. */
+/** Indexes items by key. Duplicates, such as two `env` entries with one name, become one atomic list. */
 function ownedItems(type: ApplyType & { kind: "list" }, list: unknown): Map<string, unknown> {
   const items = itemsByKey(type, list);
   if (!Array.isArray(list) || items.size === list.length) return items;
@@ -184,7 +184,7 @@ function ownedItems(type: ApplyType & { kind: "list" }, list: unknown): Map<stri
   return items;
 }
 
-/** Items that share a key are taken for one: the last. */
+/** Indexes list items by key. The last of several duplicates wins. */
 export function itemsByKey(type: ApplyType & { kind: "list" }, list: unknown): Map<string, unknown> {
   const items = new Map<string, unknown>();
   if (Array.isArray(list)) { for (const item of list) items.set(itemKey(type, item), item); }

@@ -21,7 +21,7 @@ export class Budget {
     if (this.#left < 0) throw new BudgetError();
   }
 
-  /** Text is worth a tenth of a step a character, as cel-go estimates it. */
+  /** Charges one step plus 0.1 per character, which is cel-go's estimate for text. */
   spendText(...lengths: number[]): void {
     this.spend(1 + Math.ceil(lengths.reduce((sum, length) => sum + length, 0) / 10));
   }

@@ -2,7 +2,7 @@
 import type { Overload } from "./signatures.ts";
 import type { Type } from "./types.ts";
 
-/** The size of a value that nothing bounds: the largest uint64. */
+/** The size assumed for a value without a size limit: the largest uint64. */
 export const unbounded = 2 ** 64;
 
 export interface Argument {
@@ -24,7 +24,7 @@ export function times(a: number, b: number): number {
   return Math.min(a * b, unbounded);
 }
 
-/** Reading text costs a tenth of a step a byte. */
+/** Returns the cost of scanning text, by default 0.1 per byte. */
 function scan(size: number, factor = 0.1): number {
   return Math.ceil(size * factor);
 }
@@ -47,7 +47,7 @@ function countOr({ constant }: Argument, otherwise: number): number {
 
 const absent: Argument = { type: { name: "", params: [] }, size: 0, itemSize: 0, constant: undefined };
 
-/** Without the cost of the arguments themselves. */
+/** Returns the worst-case cost of a call, excluding the cost of evaluating its arguments. */
 export function callCost(name: string, { params }: Overload, args: readonly Argument[]): CallCost {
   const [a = absent, b = absent, c = absent] = args;
   const [first, second] = params;
@@ -157,7 +157,7 @@ export function callCost(name: string, { params }: Overload, args: readonly Argu
   }
 }
 
-/** @param shortest the least size of what is replaced */
+/** Returns the maximum result size of a string replace. @param shortest the search string's minimum size */
 function replacedSize(size: number, shortest: number, replacement: number): number {
   if (shortest === 0) return times(size + 1, replacement) + size;
   return replacement <= shortest ? size : times(Math.ceil(size / shortest), replacement);

@@ -1,4 +1,4 @@
-/** The type checker: it accepts what cel-go's accepts, and reports the rest in its words. */
+/** The CEL type checker. It accepts the same expressions as cel-go and uses the same error messages. */
 import { type Loop, loopOf } from "./loops.ts";
 import { type Call, type Node, qualifiedName } from "./parse.ts";
 import { libraryType, type Overload, overloadsOf } from "./signatures.ts";
@@ -39,10 +39,10 @@ export interface Issue {
   readonly message: string;
 }
 
-/** A call or an operator, with the overloads that its arguments fit. */
+/** A call or operator, with the overloads that match its arguments. */
 export interface Resolved {
   readonly name: string;
-  /** A method's receiver is the first. */
+  /** For a method call, the receiver comes first. */
   readonly args: readonly Node[];
   readonly overloads: readonly Overload[];
 }
@@ -51,7 +51,7 @@ export interface Checked {
   readonly issues: readonly Issue[];
   /** The environment's variables that the expression refers to. */
   readonly used: ReadonlySet<string>;
-  /** The selections that are one name: `net.IP`. */
+  /** Select nodes that are really qualified names, such as `net.IP`. */
   readonly dottedNames: ReadonlySet<Node>;
   readonly calls: ReadonlyMap<Node, Resolved>;
   typeOf(node: Node): Type;
@@ -64,7 +64,7 @@ export function checkTypes(node: Node, environment: Environment): Checked {
   return checker;
 }
 
-/** The variables of the loops and bindings around a node. */
+/** Looks up the type of a loop or `cel.bind` variable that is in scope. */
 type Locals = (name: string) => Type | undefined;
 
 const typeNames: ReadonlyMap<string, Type> = new Map([
@@ -177,7 +177,7 @@ class Checker implements Checked {
     return false;
   }
 
-  /** @param place where a mistake is reported */
+  /** Infers the type of a field selection. @param place the node at which errors are reported */
   #select({ of, field, optional }: Node & { op: "select" }, place: Node, locals: Locals): Type {
     const given = this.infer(of, locals);
     const isOptional = given.name === "optional_type";
@@ -190,18 +190,18 @@ class Checker implements Checked {
     return optional || isOptional ? optionalOf(found) : found;
   }
 
-  /** Whether values of the type may be anything. A variable that is used so is dyn from then on. */
+  /** Returns whether the type allows any value. An unresolved type variable is bound to dyn as a side effect. */
   #isOpen(type: Type): boolean {
     return (isDynamic(type) || type === invalidType) && this.#unifier.fits([dyn], [type]);
   }
 
-  /** The type of a literal's items. */
+  /** Returns the common type of a literal's items, or dyn if they differ. */
   #common(nodes: readonly Node[], locals: Locals): Type {
     const [first = this.#unifier.variable(), ...others] = nodes.map((node) => this.infer(node, locals));
     return others.reduce((all, type) => this.#unifier.fits([all], [type]) ? moreGeneral(all, type) : dyn, first);
   }
 
-  /** The value after a `?` in a literal. */
+  /** Returns the inner type of an optional (`?`) item in a literal. */
   #unwrap(node: Node, locals: Locals): Type {
     const type = this.infer(node, locals);
     if (type.name === "optional_type") return type.params[0] ?? dyn;
@@ -245,7 +245,10 @@ class Checker implements Checked {
     return this.#resolve(node, name, types, overloads);
   }
 
-  /** The result of a call; dyn where several overloads fit and disagree. @param fitting gets those overloads */
+  /**
+   * Returns a call's result type, or dyn if the matching overloads disagree.
+   * @param fitting receives the matching overloads
+   */
   #resolve(place: Node, name: string, types: readonly Type[], fitting: Overload[] = []): Type {
     let result: Type | undefined;
     for (const overload of overloadsOf(name) ?? []) {
@@ -267,7 +270,7 @@ class Checker implements Checked {
     );
   }
 
-  /** Undefined: the call is no macro. */
+  /** Infers the type of a macro call. Returns undefined if the call is not a macro. */
   #macro(node: Call, locals: Locals): Type | undefined {
     const { name, receiver, args } = node;
     const [first, second, third] = args;
@@ -293,7 +296,7 @@ class Checker implements Checked {
     return this.#resolve(node, "_?_:_", [bool, body, optionalOf(this.#unifier.variable())]);
   }
 
-  /** Mistakes are reported as those of the operators that cel-go expands the macro into. */
+  /** Infers a comprehension's type. Errors name the operators that cel-go expands the macro into. */
   #loop(node: Call, { name, variables, filter, body }: Loop, receiver: Node, locals: Locals): Type | undefined {
     if (filter !== undefined && (name === "filter" || name === "sortBy")) return undefined;
     const [first = "", second] = variables;
@@ -324,7 +327,7 @@ class Checker implements Checked {
     return where(filter, this.#resolve(node, "cel.@mapInsert", [empty, made]));
   }
 
-  /** A list's index and item, or a map's key and value. */
+  /** Returns the index and item types of a list, or the key and value types of a map. */
   #entryOf(range: Type, place: Node): [Type, Type] {
     const [first = dyn, second = dyn] = range.params;
     if (range.name === "list") return [int, first];

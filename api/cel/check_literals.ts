@@ -1,4 +1,4 @@
-/** Mistakes in the constants of a well-typed expression, which would otherwise show only when it runs. */
+/** Finds invalid constants in a well-typed expression, which would otherwise fail only at run time. */
 import { Budget } from "./budget.ts";
 import type { Checked, Issue } from "./check.ts";
 import { evaluate, scopeOf } from "./evaluate.ts";
@@ -8,7 +8,7 @@ import { PatternError } from "./patterns.ts";
 import { fullNameOf, nameOf, sameType } from "./types.ts";
 import { CelError } from "./values.ts";
 
-/** Lists and maps of mixed types, and durations, timestamps, patterns and format strings that cannot be read. */
+/** Reports mixed-type lists and maps, and invalid duration, timestamp, regex and format literals. */
 export function literalIssues(root: Node, checked: Checked, engine: Engine): Issue[] {
   const issues: Issue[] = [];
   function visit(node: Node, mayMix: boolean): void {
@@ -32,7 +32,7 @@ export function literalIssues(root: Node, checked: Checked, engine: Engine): Iss
   return issues;
 }
 
-/** The first failure among what cel-go works out in advance: keys, conversions of constants, and patterns. */
+/** Returns the first error in the constants that cel-go precomputes: keys, conversions and regexes. */
 export function constantProblem({ calls }: Checked, engine: Engine): string | undefined {
   for (const [node, { name, args: [first, second] }] of calls) {
     const key = /^_\[/.test(name) && second?.op === "value" ? second.value : undefined;
@@ -76,7 +76,7 @@ function mixedTypes([first, ...others]: readonly Node[], checked: Checked): Issu
 
 const hex = [/^(u?int|string|bytes)$/, "only integers, byte buffers, and strings can be formatted as hex"] as const;
 
-/** For each verb, the types that it takes, and what is said of others. */
+/** For each format verb, the accepted types and the error message for other types. */
 const verbs: Readonly<Record<string, readonly [RegExp, string]>> = {
   b: [/^(u?int|bool)$/, "only integers and bools can be formatted as binary"],
   d: [/^u?int$/, "decimal clause can only be used on integers"],

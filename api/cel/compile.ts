@@ -10,12 +10,12 @@ import { CelError } from "./values.ts";
 export interface Compilation {
   /** cel-go's report of syntax and type errors; undefined for a well-typed expression. */
   readonly issues?: string;
-  /** Why a well-typed expression cannot run: one of its constants is wrong. */
+  /** The error if the expression is well-typed but has an invalid constant. */
   readonly constantProblem?: string | undefined;
   readonly type: Type;
-  /** The environment's variables that it refers to. */
+  /** The environment variables that the expression refers to. */
   readonly used: ReadonlySet<string>;
-  /** At worst; 0 without `sizeAt`. */
+  /** The estimated worst-case cost, or 0 if the environment has no `sizeAt`. */
   readonly cost: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The worst-case cost of a well-typed expression. The figure decides what Kubernetes stores, so it follows cel-go 0.26
- * also where that is no true bound.
+ * Estimates the worst-case cost of a well-typed expression. The estimate decides which rules are accepted, so it
+ * matches cel-go 0.26 even where that is not a true upper bound.
  */
 import { type Argument, callCost, sortCost, times, unbounded } from "./call_costs.ts";
 import type { Checked, Resolved } from "./check.ts";
@@ -8,7 +8,10 @@ import { type Loop, loopOf } from "./loops.ts";
 import { type Call, childrenOf, type Node } from "./parse.ts";
 import type { Type } from "./types.ts";
 
-/** @param path a variable's name, then field names, `@items`, `@keys` and `@values`. Undefined: not known. */
+/**
+ * Returns the maximum size of the value at `path`, or undefined if it is unknown.
+ * @param path a variable name followed by field names, `@items`, `@keys` or `@values`
+ */
 export type SizeAt = (path: readonly string[]) => number | undefined;
 
 export function estimateCost(node: Node, checked: Checked, sizeAt: SizeAt): number {
@@ -16,9 +19,9 @@ export function estimateCost(node: Node, checked: Checked, sizeAt: SizeAt): numb
 }
 
 /**
- * The first `length` of `steps`. As with Go's slices, paths that extend the same path share their steps until the
- * capacity, a power of two, is reached: in cel-go, the size of a loop's range is that of the sibling field that its body
- * read last.
+ * A field path: the first `length` entries of `steps`. It mimics a Go slice: paths with a common prefix share the array
+ * until its capacity, a power of two, is reached. This aliasing makes cel-go size a loop's range by the sibling field
+ * that the loop body read last.
  */
 interface Path {
   readonly steps: string[];
@@ -52,7 +55,7 @@ type Locals = (name: string) => Estimate | undefined;
 
 const [listCost, mapCost, messageCost] = [10, 30, 40];
 
-/** The cost of each macro's expansion: once, and for each item beside its body. */
+/** The cost of each macro's expansion: a fixed part, and a per-item part that excludes the body. */
 const loopCosts: Readonly<Record<string, readonly [once: number, each: number]>> = {
   all: [1, 3],
   exists: [1, 4],

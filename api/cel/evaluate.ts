@@ -33,14 +33,14 @@ export interface Scope {
   get(name: string): Value | undefined;
 }
 
-/** Variables that are worked out when they are first used: policies' `variables`. */
+/** Returns a scope that looks up names in `values` first and then in `outer`. */
 export function scopeOf(values: Readonly<Record<string, Value>>, outer?: Scope): Scope {
   return { get: (name) => Object.hasOwn(values, name) ? values[name] : outer?.get(name) };
 }
 
 /**
- * The value of an expression. Iteration is over finite values and every step spends of the budget, so it always ends.
- * @throws CelError in cel-go's words, BudgetError
+ * Evaluates an expression. It always terminates, since loops are finite and each step is charged to the budget.
+ * @throws CelError with cel-go's message, or BudgetError
  */
 export function evaluate(node: Node, scope: Scope, budget: Budget, engine: Engine): Value {
   return new Evaluation(budget, engine).run(node, scope);
@@ -118,7 +118,7 @@ class Evaluation {
     return value;
   }
 
-  /** Either side may decide: an error on the other one is then of no account. */
+  /** Evaluates `&&` or `||`. If either operand decides the result, an error in the other is ignored. */
   #logical(decisive: boolean, left: Node, right: Node, scope: Scope): boolean {
     let failure: unknown;
     for (const side of [left, right]) {
@@ -230,7 +230,7 @@ class Evaluation {
     return inner !== undefined && fieldOf(inner, argument.field) !== undefined;
   }
 
-  /** Undefined: not a macro. */
+  /** Evaluates a macro call. Returns undefined if the call is not a macro. */
   #macro(name: string, receiver: Node, args: readonly Node[], scope: Scope): Value | undefined {
     if (receiver.op === "id" && receiver.name === "cel" && name === "bind") {
       const [variable, value, body] = args;
@@ -268,7 +268,7 @@ function literal(value: unknown): Value {
   throw new CelError("unsupported literal");
 }
 
-/** Names that are no identifiers are written with escapes: `__dash__`, `__dot__`, `__slash__`, `__namespace__`. */
+/** Decodes Kubernetes's escapes in field names: `__dash__`, `__dot__`, `__slash__`, `__namespace__` and so on. */
 function unescapeName(name: string): string {
   if (!name.includes("__")) return name;
   const escaped = name.replaceAll("__dot__", ".").replaceAll("__dash__", "-").replaceAll("__slash__", "/");
@@ -300,7 +300,7 @@ function itemOf(of: Value, at: Value): Value | undefined {
   return of.get(at);
 }
 
-/** How much text there is to look at. */
+/** Returns a value's length or size, for cost accounting. */
 function weight(value: Value): number {
   if (typeof value === "string" || value instanceof Uint8Array || isList(value)) return value.length;
   return isMap(value) ? value.size : 1;

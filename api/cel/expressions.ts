@@ -7,22 +7,22 @@ export interface ExpressionEngine extends Engine {
 }
 
 /**
- * Engines that remember what they have parsed, for as long as the object that holds the expressions is the cache's: a
- * changed object is another one. So an expression is parsed once, not on each write.
+ * Provides engines with a parse cache for each owner object, so that expressions are not reparsed on every write. An
+ * updated object has a new identity and therefore a new cache.
  */
 export class Expressions {
   #loading: Promise<ExpressionEngine> | null = null;
-  readonly #known = new WeakMap<object, ExpressionEngine>();
+  readonly #enginesByOwner = new WeakMap<object, ExpressionEngine>();
 
   async of(owner: object): Promise<ExpressionEngine> {
-    const known = this.#known.get(owner);
+    const known = this.#enginesByOwner.get(owner);
     if (known !== undefined) return known;
-    const engine = remembering(await this.engine());
-    this.#known.set(owner, engine);
+    const engine = withParseCache(await this.engine());
+    this.#enginesByOwner.set(owner, engine);
     return engine;
   }
 
-  /** One for all whose owners keep what they parse. */
+  /** Returns the shared engine without a parse cache, for callers that keep their own. */
   engine(): Promise<ExpressionEngine> {
     return this.#loading ??= load();
   }
@@ -32,8 +32,8 @@ async function load(): Promise<ExpressionEngine> {
   return { parse: await loadParser(), patterns: await loadPatterns() };
 }
 
-/** An object holds finitely many expressions, and only they are parsed. */
-function remembering({ parse, patterns }: ExpressionEngine): ExpressionEngine {
+/** Adds a parse cache to an engine. The cache is bounded by the number of expressions in the owner object. */
+function withParseCache({ parse, patterns }: ExpressionEngine): ExpressionEngine {
   const nodes = new Map<string, Node>();
   return {
     patterns,

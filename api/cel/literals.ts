@@ -1,8 +1,8 @@
-/** Literals that the parser lacks or misreads, in forms that it knows. */
+/** Rewrites literals that the third-party parser rejects or misparses into forms that it supports. */
 import { utf8 } from "../../base/bytes.ts";
 import { token } from "./messages.ts";
 
-/** An item, or a key, of its own that stands for the `?` of the next one: `[?a]` becomes `[__optional__,a]`. */
+/** A placeholder item or key that marks the next one as optional: `[?a]` becomes `[__optional__,a]`. */
 export const optionalMark = "__optional__";
 
 export function rewriteLiterals(text: string): string {
@@ -23,7 +23,7 @@ export function rewriteLiterals(text: string): string {
   });
 }
 
-/** A character stands for its UTF-8, where the parser would keep one byte of it; and it knows no raw bytes. */
+/** Hex-escapes a bytes literal, since the parser truncates non-ASCII characters and has no raw bytes literals. */
 function escapedBytes(literal: string): string {
   const escape = (text: string) => utf8(text).toHex().replace(/../g, "\\x$&");
   return /^br/i.test(literal)

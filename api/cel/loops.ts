@@ -1,4 +1,4 @@
-/** The macros that go over a list or a map, with one variable (the item, or key) or two (index or key, and value). */
+/** A comprehension macro over a list or map. It binds one variable (item or key) or two (index or key, and value). */
 import { Budget } from "./budget.ts";
 import { noOverload } from "./functions/arguments.ts";
 import type { Node } from "./parse.ts";
@@ -16,7 +16,7 @@ const quantifiers = ["all", "exists", "exists_one", "existsOne"];
 const ofOne = ["filter", "map", "sortBy"];
 const ofTwo = ["transformList", "transformMap", "transformMapEntry"];
 
-/** Undefined where the method call is no loop. */
+/** Parses a method call as a comprehension. Returns undefined if it is not one. */
 export function loopOf(name: string, args: readonly Node[]): Loop | undefined {
   const count = quantifiers.includes(name) ? args.length - 1 : ofOne.includes(name) ? 1 : ofTwo.includes(name) ? 2 : 0;
   if (count < 1 || count > 2) return undefined;
@@ -46,7 +46,7 @@ export function runLoop(
     const value = valueOf(entry, node);
     return typeof value === "boolean" ? value : noOverload();
   }
-  // Lazily: a loop that ends early has paid only for the items that it saw.
+  // Iterate lazily, so that a loop that exits early is charged only for the items it visited.
   const all = isList(target) ? target.values().map((item, i): Entry => [BigInt(i), item]) : entriesOf(target);
   const entries = all.filter((entry) => filter === undefined || holds(entry, filter));
   switch (name) {
@@ -82,7 +82,7 @@ function entriesOf(value: Value): IteratorObject<Entry, undefined> {
   return isMap(value) ? value.entries() : noOverload();
 }
 
-/** `all` and `exists`: one item that decides makes the errors of others of no account. */
+/** Evaluates `all` or `exists`. If one item decides the result, errors from other items are ignored. */
 function quantify(items: Iterable<Entry>, test: (item: Entry) => boolean, decisive: boolean): boolean {
   let failure: unknown;
   for (const item of items) {

@@ -1,6 +1,6 @@
 /**
- * Message literals, which the parser does not know, as calls that it reads: `Object.spec{replicas: 3}` becomes
- * `__message__("Object.spec",{"replicas": 3})`. Strings and comments stay as they are.
+ * Rewrites message literals, which the parser does not support, as calls: `Object.spec{replicas: 3}` becomes
+ * `__message__("Object.spec",{"replicas": 3})`. Strings and comments are left unchanged.
  */
 export function rewriteMessages(text: string): string {
   return /[A-Za-z_`]\s*\{/.test(text) ? new Rewriting().run(text) : text;
@@ -13,7 +13,7 @@ const rawString = /[bB]?[rR](?:"""[\s\S]*?"""|'''[\s\S]*?'''|"[^"]*"|'[^']*')/;
 const string = /[bB]?(?:"""(?:\\[\s\S]|[^\\])*?"""|'''(?:\\[\s\S]|[^\\])*?'''|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')/;
 const name = /[A-Za-z_]\w*|`[^`]*`/;
 const number = /\d[\w.]*/;
-/** Takes the rest along, or each further quote would search it again. */
+/** An unclosed quote consumes the rest of the input; otherwise every later quote would rescan it. */
 const unclosed = /['"][\s\S]*/;
 export const token = new RegExp(
   [space, rawString, string, name, number, unclosed, /[\s\S]/].map(({ source }) => source).join("|"),
@@ -23,10 +23,10 @@ export const token = new RegExp(
 class Rewriting {
   #out = "";
   readonly #open: ("message" | "other")[] = [];
-  /** The dotted name that ends here, and where it begins in the output. */
+  /** The dotted name just read, and its start offset in the output. */
   #chain: { readonly start: number; readonly name: string } | null = null;
   #dotted = false;
-  /** A message's field name comes next. */
+  /** Whether the next token is a message field name. */
   #fieldNext = false;
 
   run(text: string): string {

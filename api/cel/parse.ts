@@ -4,8 +4,8 @@ import { syntaxErrorOf } from "./syntax_error.ts";
 import { CelError } from "./values.ts";
 
 /**
- * An expression's tree. Macros are calls: the evaluator knows them by name.
- * @property at the offset that cel-go reports: of the operator, the dot or the opening bracket, or else of the start
+ * A syntax tree node. Macros are represented as calls, which the evaluator recognizes by name.
+ * @property at the offset that cel-go reports: of the operator, dot or opening bracket, or else the node's start
  */
 export type Node = Shape & { readonly at: number };
 
@@ -18,7 +18,7 @@ type Shape =
   | { readonly op: "list"; readonly items: readonly Node[] }
   | { readonly op: "message"; readonly type: string; readonly fields: readonly (readonly [string, Node])[] }
   | { readonly op: "map"; readonly entries: readonly (readonly [Node, Node])[] }
-  /** @property name `?` is around the value of an item or entry that is left out where that is empty */
+  /** The operator `?` wraps an optional list item or map value, which is omitted if empty. */
   | { readonly op: "unary"; readonly name: string; readonly args: readonly Node[] }
   | { readonly op: "binary"; readonly name: string; readonly args: readonly Node[] }
   | { readonly op: "and" | "or"; readonly left: Node; readonly right: Node }
@@ -28,10 +28,10 @@ export type Call = Node & { readonly op: "call" };
 
 export type Parser = (text: string) => Node;
 
-/** Bounds on one expression's text. */
+/** Parser limits for a single expression. */
 const bounds = { maxAstNodes: 10_000, maxDepth: 100, maxListElements: 1000, maxMapEntries: 1000, maxCallArguments: 32 };
 
-/** Loads the parser when the first expression is met: servers without any do not pay for it. */
+/** Loads the parser. The import is lazy, so servers that evaluate no CEL never load it. */
 export async function loadParser(): Promise<Parser> {
   const { Environment } = await import("@marcbachmann/cel-js");
   const environment = new Environment({ enableOptionalTypes: true, limits: bounds });
@@ -47,7 +47,7 @@ export async function loadParser(): Promise<Parser> {
   };
 }
 
-/** The parser's node. @property input the whole text, in which it reaches from `start` to `end` */
+/** A node from the third-party parser. `input` is the whole expression; `start` and `end` are offsets into it. */
 interface Raw {
   readonly op: string;
   readonly args: unknown;
@@ -130,7 +130,7 @@ function shapeOf({ op, args }: Raw): Shape {
   }
 }
 
-/** Converts the values of pairs, and takes the marks of {@linkcode rewriteLiterals} into those that follow them. */
+/** Converts the values of key/value pairs, turning each {@linkcode rewriteLiterals} marker into a `?` on the next. */
 function withOptionals(pairs: readonly (readonly unknown[])[]): [key: unknown, value: Node][] {
   const isMark = ([key]: readonly unknown[] = []) => key !== undefined && rawOf(key).args === optionalMark;
   return pairs.flatMap((pair, i): [unknown, Node][] => {
@@ -147,7 +147,7 @@ function messageOf([type, fields]: readonly unknown[]): Shape {
   return { op: "message", type: String(rawOf(type).args), fields: entries };
 }
 
-/** `a`, `a.b` or `a.b.c`; no type or variable has a longer name. */
+/** Returns the dotted name that a node spells, up to `a.b.c`. No type or variable has a longer name. */
 export function qualifiedName(node: Node, partsMax = 3): string | undefined {
   if (node.op === "id") return node.name;
   if (node.op !== "select" || node.optional || partsMax === 1) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Regular expressions that strangers write, on an engine whose time is linear in the text: JavaScript's own would let
- * one pattern hold the server for ever. RE2's syntax is Go's, so what upstream accepts is what is accepted here.
+ * Matches untrusted regular expressions with RE2, which runs in linear time. JavaScript's backtracking engine would let
+ * one pattern hang the server. RE2 also has Go's syntax, so it accepts the same patterns as upstream.
  */
 export type Matcher = (text: string) => boolean;
 
@@ -11,15 +11,15 @@ export interface Patterns {
   findAll(pattern: string, text: string, max: number): string[];
 }
 
-/** The message is Go's: `error parsing regexp: missing closing ): ...`. */
+/** An invalid pattern. The message matches Go's: `error parsing regexp: missing closing ): ...`. */
 export class PatternError extends Error {
   override readonly name = "PatternError";
 }
 
-/** Compiled patterns that are remembered: definitions repeat a few (durations, quantities) hundreds of times. */
-const remembered = { count: 512, length: 1_024 };
+/** Limits of the compiled pattern cache. CRDs repeat a few patterns (durations, quantities) hundreds of times. */
+const cacheLimits = { count: 512, length: 1_024 };
 
-/** Loaded when the first pattern is met: servers without any do not pay for it. What it has compiled it remembers. */
+/** Loads the regex engine lazily and returns it with a cache of compiled patterns. */
 export async function loadPatterns(): Promise<Patterns> {
   const { RE2JS } = await import("re2js");
   const known = new Map<string, ReturnType<typeof RE2JS.compile>>();
@@ -31,8 +31,8 @@ export async function loadPatterns(): Promise<Patterns> {
     } catch (error) {
       throw new PatternError(error instanceof Error ? error.message : String(error), { cause: error });
     }
-    if (pattern.length > remembered.length) return it;
-    if (known.size >= remembered.count) known.delete(known.keys().next().value ?? "");
+    if (pattern.length > cacheLimits.length) return it;
+    if (known.size >= cacheLimits.count) known.delete(known.keys().next().value ?? "");
     known.set(pattern, it);
     return it;
   };

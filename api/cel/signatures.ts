@@ -2,9 +2,9 @@
 import { formatNames } from "./functions/formats.ts";
 import { dyn, named, type Type } from "./types.ts";
 
-/** The types `A` and `B` are placeholders, which stand for any type, anew in each call. */
+/** One signature of a function. `A` and `B` are type parameters, instantiated separately for each call. */
 export interface Overload {
-  /** A method's receiver is the first. */
+  /** For a method, the receiver comes first. */
   readonly params: readonly Type[];
   readonly result: Type;
 }
@@ -12,8 +12,8 @@ export interface Overload {
 const ordered = "int|uint|double|bool|duration|timestamp|string|bytes";
 
 /**
- * Names, then their overloads. A method's name begins with `_.`, as in the evaluator. `a|b` gives one overload for each
- * alternative, in which `$` repeats it.
+ * Each row lists function names and then their overloads. Method names start with `_.`, as in the evaluator. `a|b`
+ * expands to one overload per alternative, and `$` stands for the chosen alternative.
  */
 const table: readonly (readonly [names: string, ...overloads: string[]])[] = [
   ["!_", "bool -> bool"],
@@ -126,7 +126,7 @@ const table: readonly (readonly [names: string, ...overloads: string[]])[] = [
   ["_.reason _.error", "Decision -> string"],
 ];
 
-/** @param name as in the table */
+/** Returns the type for a short name used in the signature table. */
 export function libraryType(name: string, ...params: Type[]): Type {
   if (name === "optional") return named("optional_type", ...params);
   if (name === "IP" || name === "CIDR") return named(`net.${name}`);
@@ -155,14 +155,14 @@ function expand(text: string): string[] {
   return choice?.split("|").map((type) => text.replace(choice, type).replaceAll("$", type)) ?? [text];
 }
 
-/** A memo: each function's overloads are parsed when it is first called. */
+/** Caches each function's overloads, which are parsed on first use. */
 const parsed = new Map<string, readonly Overload[]>();
 const declared = Map.groupBy(
   table.flatMap(([names, ...texts]) => names.split(" ").map((name) => ({ name, texts }))),
   ({ name }) => name,
 );
 
-/** Undefined: there is no such function. */
+/** Returns a function's overloads, or undefined if there is no such function. */
 export function overloadsOf(name: string): readonly Overload[] | undefined {
   const rows = parsed.has(name) ? undefined : declared.get(name);
   if (rows !== undefined) parsed.set(name, rows.flatMap(({ texts }) => texts.flatMap(expand).map(parseOverload)));

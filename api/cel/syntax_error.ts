@@ -14,7 +14,7 @@ export class CelSyntaxError extends CelError {
 const operands =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 
-/** From what the parser threw. The two commonest mistakes get cel-go's words: surplus text, and a missing operand. */
+/** Converts a parser error. The two most common errors, extra input and a missing operand, use cel-go's wording. */
 export function syntaxErrorOf(error: unknown, text: string): CelSyntaxError {
   const { code, range, message = String(error) }: { code?: string; range?: { start: number }; message?: string } =
     error instanceof Error ? error : {};

@@ -1,6 +1,6 @@
 /** Static types of CEL expressions. */
 export interface Type {
-  /** As the checker's messages print it. Two structures are the same type only if they have the same name. */
+  /** The name used in error messages. Two struct types are equal only if their names are equal. */
   readonly name: string;
   /** The type parameters of a list, map, optional or type. */
   readonly params: readonly Type[];
@@ -8,7 +8,7 @@ export interface Type {
   readonly field?: (name: string) => Type | undefined;
   /** The most items, entries or bytes that a value can have, for cost estimates. */
   readonly sizeMax?: number;
-  /** A type variable, which is known by its identity. */
+  /** Marks a type variable. Type variables are compared by object identity. */
   readonly isVariable?: true;
 }
 
@@ -19,9 +19,7 @@ export function named(name: string, ...params: Type[]): Type {
 export const dyn = named("dyn");
 /** Like dyn, except that no loop can range over it. */
 export const any = named("any");
-/**
- * The type of an expression whose error has been reported. It fits everywhere, so that one mistake gives one message.
- */
+/** The type of an expression with a reported error. It matches every type, which prevents cascading errors. */
 export const invalidType = named("!error!");
 export const bool = named("bool");
 export const int = named("int");
@@ -69,12 +67,12 @@ const fullNames: Readonly<Record<string, string>> = {
   timestamp: "google.protobuf.Timestamp",
 };
 
-/** As messages about a result's type print it. */
+/** Returns the fully qualified type name used in errors about an expression's result type. */
 export function fullNameOf({ name, params }: Type): string {
   return params.length === 0 ? fullNames[name] ?? name : `${name}(${params.map(fullNameOf).join(", ")})`;
 }
 
-/** @param steps field names, `@items`, `@keys` and `@values` */
+/** Returns the type at a path below `root`. @param steps field names, `@items`, `@keys` and `@values` */
 export function typeAt(root: Type, steps: readonly string[]): Type | undefined {
   return steps.reduce<Type | undefined>((type, step) => {
     if (step === "@items" || step === "@values") return type?.params.at(-1);

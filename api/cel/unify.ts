@@ -1,14 +1,14 @@
 import { dyn, invalidType, isDynamic, sameType, type Type } from "./types.ts";
 import { CelError } from "./values.ts";
 
-/** A chain of `map(x, {x: x})` doubles its type with each link. */
+/** Limits a type's size, which doubles with each call in a chain of `map(x, {x: x})`. */
 const typeSizeMax = 1_000;
 
 const notNullable: ReadonlySet<string> = new Set(
   ["bool", "bytes", "double", "int", "list", "map", "string", "type", "uint"],
 );
 
-/** The type variables of one expression, and what they have been found to be. */
+/** Tracks the type variables of one expression and their bindings. */
 export class Unifier {
   readonly #bound = new Map<Type, Type>();
   /** The bindings that the current attempt has overwritten, so that it can be undone. */
@@ -18,7 +18,7 @@ export class Unifier {
     return { name: "dyn", params: [], isVariable: true };
   }
 
-  /** Whether each given type fits the wanted one. Variables are bound only if all do. */
+  /** Unifies each given type with the wanted one. If any pair fails, all new bindings are rolled back. */
   fits(given: readonly Type[], wanted: readonly Type[]): boolean {
     this.#trail = [];
     if (this.#all(given, wanted)) return true;
@@ -29,7 +29,9 @@ export class Unifier {
     return false;
   }
 
-  /** With bound variables replaced. @param final free ones become dyn @throws CelError for a type that is too large */
+  /**
+   * Substitutes bound variables. @param final replace unbound ones with dyn @throws CelError if the type is too large
+   */
   resolve(type: Type, final = false): Type {
     let size = 0;
     const visit = (each: Type): Type => {
@@ -54,7 +56,7 @@ export class Unifier {
     return a.name === b.name && (a.name === "type" || this.#all(a.params, b.params));
   }
 
-  /** A variable that meets a second type stands for the more general of the two. */
+  /** Binds a variable. If it is already bound, the more general of the two types is kept. */
   #bind(variable: Type, type: Type): boolean {
     const before = this.#bound.get(variable);
     if (before !== undefined && !this.#unify(type, before)) return false;

@@ -9,7 +9,6 @@ export class Uint {
   }
 }
 
-/** Nanoseconds. */
 export class Duration {
   readonly nanos: bigint;
   constructor(nanos: bigint) {
@@ -26,7 +25,7 @@ export class Timestamp {
 }
 
 export class Optional {
-  /** Undefined: none. */
+  /** Undefined for `optional.none()`. */
   readonly value: Value | undefined;
   constructor(value: Value | undefined) {
     this.value = value;
@@ -40,7 +39,7 @@ export class TypeValue {
   }
 }
 
-/** Kubernetes's own types: opaque, with functions of their own. */
+/** The first of Kubernetes's opaque CEL types, which are accessed only through library functions. */
 export class QuantityValue {
   readonly quantity: Quantity;
   constructor(quantity: Quantity) {
@@ -49,7 +48,7 @@ export class QuantityValue {
 }
 
 export class SemverValue {
-  /** Major, minor, patch, then the parts of the pre-release. A build says nothing of order or equality. */
+  /** Major, minor, patch, then the pre-release identifiers. Build metadata is omitted, as comparisons ignore it. */
   readonly parts: readonly (bigint | string)[];
   constructor(parts: readonly (bigint | string)[]) {
     this.parts = parts;
@@ -74,7 +73,7 @@ export class UrlValue {
 
 export { CidrValue, IpValue };
 
-/** An object or a patch that an expression makes: `Object.spec{replicas: 3}`. */
+/** An object or patch constructed by an expression, such as `Object.spec{replicas: 3}`. */
 export class Message {
   readonly type: string;
   readonly fields: ReadonlyMap<string, Value>;
@@ -84,7 +83,7 @@ export class Message {
   }
 }
 
-/** A question to the authorizer on its way from `authorizer` to a decision. */
+/** The state of a call chain such as `authorizer.group(...).resource(...).check(...)`. */
 export type Question =
   | { readonly kind: "authorizer"; readonly ask: Ask; readonly own: AskedResource }
   | { readonly kind: "path"; readonly ask: Ask; readonly path: string }
@@ -100,7 +99,7 @@ export interface AskedResource {
   readonly name: string;
 }
 
-/** @param account asks about this ServiceAccount instead of the request's user */
+/** Performs an authorization check. @param account check this ServiceAccount instead of the requesting user */
 export type Ask = (
   verb: string,
   about: AskedResource | string,
@@ -114,7 +113,7 @@ export class AuthorizerValue {
   }
 }
 
-/** A custom resource's list of type `set` or `map`: its order does not count, and `+` merges by key. */
+/** A custom resource list of type `set` or `map`. Equality ignores order, and `+` merges by key. */
 export class KeyedList extends Array<Value> {
   keyOf: (item: Value) => string = () => "";
 
@@ -170,7 +169,7 @@ export class CelError extends Error {
   override readonly name = "CelError";
 }
 
-/** The expression would cost more than it may. */
+/** Thrown when evaluation exceeds its cost budget. */
 export class BudgetError extends CelError {
   constructor() {
     super("operation cancelled: actual cost limit exceeded");
@@ -223,7 +222,7 @@ const questionTypes: Readonly<Record<Question["kind"], string>> = {
   decision: "kubernetes.authorization.Decision",
 };
 
-/** A JSON value: whole numbers are ints, as Go's decoder makes them. */
+/** Converts JSON to a CEL value. Whole numbers become ints, as in Go's decoder. */
 export function fromJson(value: unknown): Value {
   if (value === null || value === undefined) return null;
   if (typeof value === "number") return Number.isInteger(value) ? BigInt(value) : value;
@@ -232,7 +231,7 @@ export function fromJson(value: unknown): Value {
   return new Map(Object.entries(value).filter(([, it]) => it !== undefined).map(([key, it]) => [key, fromJson(it)]));
 }
 
-/** The other way, for patches and annotations that expressions make. @throws CelError for what JSON cannot say */
+/** Converts a CEL value to JSON, for patches and annotations. @throws CelError if it has no JSON form */
 export function toJson(value: Value): unknown {
   if (value === null || typeof value === "string" || typeof value === "boolean" || typeof value === "number") {
     return value;
@@ -252,7 +251,7 @@ function numeric(value: Value): number | bigint | undefined {
   return value instanceof Uint ? value.value : undefined;
 }
 
-/** CEL's `==`: numbers of different types are compared by what they are worth. */
+/** Implements CEL's `==`. Numbers of different types are compared by numeric value. */
 export function equals(a: Value, b: Value): boolean {
   const left = numeric(a);
   const right = numeric(b);
@@ -301,7 +300,7 @@ function orderOf(value: Value): { kind: string; value: bigint | number | string 
   return undefined;
 }
 
-/** `<` and its kin. @throws CelError where there is no order */
+/** Compares two values for `<`, `<=`, `>` and `>=`. @throws CelError if they are not comparable */
 export function compare(a: Value, b: Value): number {
   const order = compareOrUndefined(a, b);
   if (order === undefined) throw new CelError("no such overload");
@@ -325,7 +324,7 @@ export function unsigned(value: bigint): Uint {
   return new Uint(value);
 }
 
-/** The values of those optionals that have one. */
+/** Unwraps the optionals that have a value and drops the empty ones. */
 export function present(optionals: readonly Value[]): Value[] {
   return optionals.flatMap((each): Value[] => {
     if (!(each instanceof Optional)) throw new CelError("no such overload");

@@ -1,13 +1,13 @@
 /**
- * JSON text to plain values. Valid text without repeated keys, which is nearly all of it, goes through JSON.parse after
- * one scan; the rest through a parser of our own, which names repeated keys by path and faults in Go's words.
+ * Parses JSON. Valid text without duplicate keys takes a fast path through JSON.parse. Anything else goes to a custom
+ * parser, which reports duplicate keys by path and syntax errors in Go's wording.
  */
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { codecLimits } from "./limits.ts";
 import { quote } from "../go_text.ts";
 import { setOwn } from "../json_value.ts";
 
-/** Text that is no JSON; the message is encoding/json's. */
+/** Thrown for invalid JSON. The message matches Go's encoding/json. */
 export class JsonSyntaxError extends Error {
   override readonly name = "JsonSyntaxError";
 }
@@ -15,7 +15,7 @@ export class JsonSyntaxError extends Error {
 export interface ParsedJson {
   /** Integers beyond 2^53 - 1 are bigint. */
   readonly value: unknown;
-  /** Paths of repeated keys, as `spec.containers[0].image`. The last one given counts. */
+  /** Paths of duplicate keys, such as `spec.containers[0].image`. The last value wins. */
   readonly duplicates: readonly string[];
 }
 
@@ -42,7 +42,7 @@ export function parseJsonBytes(bytes: Uint8Array): ParsedJson {
   return parseJson(fromUtf8(bytes));
 }
 
-/** As JSON.parse, but that integers which fit 64 bits and no double are bigint. */
+/** Like JSON.parse, but returns a bigint for 64-bit integers that a double cannot hold exactly. */
 export function parseExact(text: string): unknown {
   if (!/\d{16}/.test(text)) return JSON.parse(text);
   return JSON.parse(text, (key, value, context?: { source?: string }) => {
@@ -51,12 +51,11 @@ export function parseExact(text: string): unknown {
   });
 }
 
-/** JSON text as bytes. */
 export function encodeJson(value: unknown): Uint8Array {
   return utf8(jsonText(value));
 }
 
-/** As JSON.stringify, also of what {@linkcode parseJson} makes of large integers. */
+/** Like JSON.stringify, but also supports the bigints that {@linkcode parseJson} returns. */
 export function jsonText(value: unknown, indent?: number): string {
   try {
     // With any replacer, null too, V8 leaves its fast path and takes 2.5 times as long.
@@ -70,7 +69,7 @@ export function jsonText(value: unknown, indent?: number): string {
 /** `JSON.rawJSON` belongs to ECMAScript 2026, which the type library does not know. */
 const { rawJSON } = JSON as typeof JSON & { rawJSON(text: string): unknown };
 
-/** Counts the colons outside strings, bounds the nesting, and looks for digits that a double may not hold. */
+/** Counts colons outside strings, enforces the depth limit, and detects numbers too long for a double. */
 function scanText(text: string): Scan {
   let colons = 0;
   let depth = 0;
@@ -84,7 +83,7 @@ function scanText(text: string): Scan {
     }
     digits = 0;
     switch (code) {
-      case 0x22: // A string: on to the first quote with an even number of backslashes before it.
+      case 0x22: // Skip the string, up to the first unescaped quote.
         i = endOfString(text, i + 1);
         break;
       case 0x3a:
@@ -135,7 +134,7 @@ function countKeys(value: unknown): number {
   return count;
 }
 
-/** Only for texts that are wrong or repeat a key, so it is written for its messages. */
+/** Parses text that is invalid or has duplicate keys. It favors exact error messages over speed. */
 class SlowParser {
   readonly #text: string;
   #at = 0;

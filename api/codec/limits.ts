@@ -1,11 +1,11 @@
-/** Bounds on what a body may make the codecs do. Body size itself is bounded by whoever reads the body. */
+/** Limits on the work that decoding a body can cause. The code that reads the body limits its size. */
 export const codecLimits = {
-  /** Nesting of objects and lists. Upstream's own schemas reach about 20; JSON Schema in CRDs some dozens. */
+  /** Maximum nesting depth. Built-in kinds reach about 20 levels, and CRD schemas a few dozen. */
   depthMax: 512,
-  /** As upstream's decoder: further strict errors are not reported. */
+  /** The maximum number of strict decoding errors reported, as upstream. */
   strictErrorsMax: 100,
-  /** YAML text beyond this is refused: its parser takes about 4 s for a megabyte. JSON has no such bound here. */
+  /** Larger YAML is rejected, because the parser takes about 4 s per megabyte. JSON has no such limit here. */
   yamlBytesMax: 256 * 1024,
-  /** Aliases a YAML document may expand to. */
+  /** The maximum number of alias expansions in a YAML document. */
   yamlAliasesMax: 100,
 } as const;

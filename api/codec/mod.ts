@@ -1,4 +1,4 @@
-/** Request bodies to objects and back, by media type and schema. */
+/** Decodes request bodies and encodes objects, by media type and schema. */
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { quote } from "../go_text.ts";
 import type { KubeObject } from "../meta.ts";
@@ -23,7 +23,7 @@ export const mediaTypes = {
 } as const;
 
 /** A 415 response lists these media types, in upstream's order. */
-const readable = [mediaTypes.json, mediaTypes.yaml, "application/vnd.kubernetes.protobuf"];
+const supportedMediaTypes = [mediaTypes.json, mediaTypes.yaml, "application/vnd.kubernetes.protobuf"];
 
 export interface DecodeOptions {
   readonly fieldValidation: FieldValidation;
@@ -39,7 +39,7 @@ export interface Decoded<T> {
   readonly warnings: readonly string[];
 }
 
-/** A body that is read and has no schema yet. */
+/** A parsed body that has not been checked against a schema yet. */
 export interface Plain {
   readonly value: unknown;
   readonly strictErrors: readonly string[];
@@ -47,7 +47,7 @@ export interface Plain {
 
 /**
  * Decodes a body. @param type full type name, e.g. `io.k8s.api.core.v1.Pod`
- * @throws ApiError 400 for what cannot be read or, with Strict, has unknown or repeated fields; 415
+ * @throws ApiError 400 if it is malformed or, with Strict, has unknown or duplicate fields; 415 for other media types
  */
 export function decode<T = KubeObject>(
   body: Uint8Array,
@@ -60,13 +60,13 @@ export function decode<T = KubeObject>(
   return typed<T>(plain, type, expect, options.fieldValidation);
 }
 
-/** The same for a value that is parsed already, e.g. a patch's result. @throws ApiError 400 */
+/** Like {@linkcode decode}, for an already parsed value such as a patch result. @throws ApiError 400 */
 export function decodeValue<T = KubeObject>(value: unknown, type: string, options: DecodeOptions): Decoded<T> {
   const expect = options.expect ?? schemaOf(type).gvks[0];
   return typed<T>({ value, strictErrors: [] }, type, expect, options.fieldValidation);
 }
 
-/** A body as a plain value, for objects whose schema is not compiled in. @param kind for messages @throws ApiError 400, 415 */
+/** Parses a body without a schema, for custom resources. @param kind used in errors @throws ApiError 400, 415 */
 export function parseRequest(body: Uint8Array, contentType: string, kind: string): Plain {
   return parseBody(body, contentType, kind);
 }
@@ -116,10 +116,10 @@ function parseBody(body: Uint8Array, contentType: string, kind: string): Plain {
     }
     throw error;
   }
-  throw unsupportedMediaType(readable);
+  throw unsupportedMediaType(supportedMediaTypes);
 }
 
-/** The start of a body that could not be read: text when it looks like JSON, else hexadecimal. */
+/** Returns the start of an undecodable body: as text if it looks like JSON, otherwise in hexadecimal. */
 function summarize(body: Uint8Array): string {
   if (body.length === 0) return "<empty>";
   const start = body.subarray(0, 30);
@@ -146,7 +146,7 @@ function typed<T>(
   }
   const object = result.object;
   if (expect !== undefined && (findSchema(type)?.fields.has("kind") ?? false)) {
-    // Upstream always answers with both, and no one may store an object under another's name.
+    // Always set both fields, as upstream does, so that an object is never stored with the wrong kind.
     object.apiVersion = expect.group === "" ? expect.version : `${expect.group}/${expect.version}`;
     object.kind = expect.kind;
   }
@@ -158,7 +158,7 @@ function typed<T>(
   return { object: object as T, warnings: fieldValidation === "Warn" ? strictErrors.flatMap(warningsOf) : [] };
 }
 
-/** A header holds one line: YAML's list of repeated keys becomes a warning for each. */
+/** Splits YAML's multi-line duplicate key error into one warning per key, since a header is a single line. */
 function warningsOf(strictError: string): string[] {
   return strictError.startsWith("yaml: unmarshal errors:") ? strictError.split("\n  ").slice(1) : [strictError];
 }

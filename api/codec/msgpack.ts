@@ -1,8 +1,8 @@
-/** msgpack with JSON's data model: the same field names, times and quantities as text. */
+/** Encodes msgpack using JSON's data model: the same field names, with times and quantities as strings. */
 import { Decoder, Encoder } from "@msgpack/msgpack";
 import { codecLimits } from "./limits.ts";
 
-/** Bytes that are no msgpack value of JSON's kind. */
+/** Thrown for invalid msgpack, or for a value that JSON cannot represent. */
 export class MsgpackError extends Error {
   override readonly name = "MsgpackError";
 }
@@ -13,7 +13,7 @@ export function encodeMsgpack(value: unknown): Uint8Array<ArrayBuffer> {
   try {
     return new Encoder(options).encode(value);
   } catch {
-    // Only where there is a bigint: in this mode every number beyond 32 bits is written as a float.
+    // Use bigint mode only as a fallback, because it writes every number beyond 32 bits as a float.
     return new Encoder({ ...options, useBigInt64: true }).encode(value);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Plain values to objects of a schema type, as Go's decoder would leave them: null fields and empty optional maps and
- * lists gone, quantities and times canonical, unknown fields dropped and reported, wrong types refused.
+ * Decodes plain values into schema types, as Go's decoder does: removes nulls and empty optional collections,
+ * canonicalizes quantities and times, drops and reports unknown fields, and rejects wrong types.
  */
 import { canonicalQuantity, QuantityError } from "../quantity.ts";
 import { type FieldType, findSchema, schemaOf, type TypeSchema } from "../schema.ts";
@@ -9,7 +9,7 @@ import { quote } from "../go_text.ts";
 import { isRecord, setOwn } from "../json_value.ts";
 import { codecLimits } from "./limits.ts";
 
-/** A value of the wrong kind; the message is encoding/json's. */
+/** Thrown for a value of the wrong type. The message matches Go's encoding/json. */
 export class TypeMismatchError extends Error {
   override readonly name = "TypeMismatchError";
 }
@@ -20,16 +20,16 @@ export interface TypedObject {
   readonly unknownFields: readonly string[];
 }
 
-/** Without policies it gets the usual ones, with an empty list of them it is refused. */
+/** This type keeps an empty `policies` list: an absent one is defaulted, but an empty one is rejected. */
 const scalingRules = "io.k8s.api.autoscaling.v2.HPAScalingRules";
 
 interface Walk {
   readonly unknownFields: string[];
-  /** Field names from the root, without indexes and map keys: what Go's messages show. */
+  /** The current path without indexes and map keys, as shown in Go's type errors. */
   readonly fields: string[];
-  /** The same with indexes and map keys: what strict errors show. */
+  /** The current path with indexes and map keys, as shown in strict decoding errors. */
   readonly places: string[];
-  /** The structure that holds the value in hand. */
+  /** The name of the struct that contains the current value. */
   struct: string;
   depth: number;
 }
@@ -173,7 +173,7 @@ function zeroValue(type: FieldType): unknown {
 
 function integer(value: unknown, max: number, type: FieldType, walk: Walk): number {
   if (typeof value !== "number" && typeof value !== "bigint") throw mismatch(walk, value, type);
-  // Numbers beyond 2^53 - 1 are refused even where Go's int64 holds them: rounding them would change them in silence.
+  // Reject integers beyond 2^53 - 1 even though Go's int64 holds them, rather than silently rounding them.
   if (typeof value === "bigint" || !Number.isInteger(value) || value > max || value < -max - 1) {
     throw mismatch(walk, value, type, `number ${value}`);
   }
@@ -204,7 +204,7 @@ function time(value: unknown, kind: "time" | "microtime", walk: Walk): string {
 
 function quantity(value: unknown, walk: Walk): string {
   if (typeof value !== "string" && typeof value !== "number" && typeof value !== "bigint") {
-    // Upstream hands the raw text to the quantity parser, which then complains about its form.
+    // Upstream passes the raw text to the quantity parser, so the error is a quantity format error.
     if (typeof value === "boolean") throw new TypeMismatchError(quantityText("true"));
     throw mismatch(walk, value, { kind: "quantity" });
   }
@@ -224,7 +224,7 @@ function quantityText(text: string): string {
   }
 }
 
-/** JSON of any shape, copied, so that later changes to the object do not reach what the caller holds. */
+/** Deep-copies arbitrary JSON, so that changes to the decoded object do not affect the caller's input. */
 function opaque(value: unknown, walk: Walk): unknown {
   if (typeof value === "bigint") throw mismatch(walk, value, { kind: "int64" }, `number ${value}`);
   if (typeof value !== "object" || value === null) return value;
@@ -241,7 +241,7 @@ function opaque(value: unknown, walk: Walk): unknown {
   return copy;
 }
 
-/** As encoding/json names it. */
+/** Returns the name that Go's encoding/json uses for a value's type. */
 export function kindOf(value: unknown): string {
   if (Array.isArray(value)) return "array";
   switch (typeof value) {
@@ -262,7 +262,7 @@ function mismatch(walk: Walk, value: unknown, type: FieldType, shown = kindOf(va
   return new TypeMismatchError(`json: cannot unmarshal ${shown} into ${where} of type ${goType(type)}`);
 }
 
-/** The type as Go names it. */
+/** Returns the Go name of a type. */
 function goType(type: FieldType): string {
   switch (type.kind) {
     case "list":

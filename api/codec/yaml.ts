@@ -1,21 +1,22 @@
-/** YAML, read as Kubernetes reads it: YAML 1.1 scalars (`yes` is true), but times stay text. */
+/** Parses YAML as Kubernetes does: with YAML 1.1 scalars (`yes` is true), but timestamps stay strings. */
 import { isMap, isPair, isScalar, LineCounter, parseDocument, type Scalar, stringify, visit } from "yaml";
 import { quote } from "../go_text.ts";
 import { codecLimits } from "./limits.ts";
 
-/** Text that is no YAML. */
 export class YamlSyntaxError extends Error {
   override readonly name = "YamlSyntaxError";
 }
 
 export interface ParsedYaml {
   readonly value: unknown;
-  /** One for each repeated key: `line 3: key "a" already set in map`. The last one given counts. */
+  /** One message per duplicate key, such as `line 3: key "a" already set in map`. The last value wins. */
   readonly duplicates: readonly string[];
 }
 
-/** These tags of YAML 1.1 have no JSON value. Go's reader knows neither them nor numbers in base 60. */
-const foreignTags = new Set(["timestamp", "binary", "set", "omap", "pairs"].map((tag) => `tag:yaml.org,2002:${tag}`));
+/** YAML 1.1 tags with no JSON equivalent. Go's parser supports neither these nor base-60 numbers. */
+const unsupportedTags = new Set(
+  ["timestamp", "binary", "set", "omap", "pairs"].map((tag) => `tag:yaml.org,2002:${tag}`),
+);
 
 /** @throws YamlSyntaxError */
 export function parseYaml(text: string): ParsedYaml {
@@ -33,7 +34,7 @@ export function parseYaml(text: string): ParsedYaml {
       prettyErrors: false,
       customTags: (tags) =>
         tags.filter((tag) =>
-          typeof tag === "string" || !(foreignTags.has(tag.tag) || ("format" in tag && tag.format === "TIME"))
+          typeof tag === "string" || !(unsupportedTags.has(tag.tag) || ("format" in tag && tag.format === "TIME"))
         ),
       intAsBigInt: true,
     });
@@ -64,14 +65,14 @@ export function parseYaml(text: string): ParsedYaml {
     return { value: document.toJS({ maxAliasCount: codecLimits.yamlAliasesMax }), duplicates };
   } catch (cause) {
     if (cause instanceof YamlSyntaxError) throw cause;
-    // The library's own faults (too many aliases) and a stack that deep nesting used up: both are the text's fault.
+    // Library errors (too many aliases) and stack overflows (deep nesting) are both caused by the input.
     throw new YamlSyntaxError(`yaml: ${cause instanceof Error ? cause.message : "cannot be read"}`, { cause });
   }
 }
 
 function asGoReads({ value, source = "", type, tag }: Scalar): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
-  // `12e4567` fits no float, and is more likely a commit; the library takes a lone `.` for a float too.
+  // Keep non-finite results as strings: `12e4567` is probably a commit hash, and a lone `.` is not a number.
   if (typeof value === "number" && !Number.isFinite(value) && !/inf|nan/i.test(source)) return source;
   return type === "PLAIN" && tag === undefined && /^0o[0-7]{1,17}$/.test(source) ? Number(source) : value;
 }

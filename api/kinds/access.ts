@@ -1,4 +1,4 @@
-/** RBAC's kinds. @see kubernetes pkg/apis/rbac/v1/defaults.go and validation */
+/** Defines the RBAC kinds. @see kubernetes pkg/apis/rbac/v1/defaults.go and validation */
 import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
 import type {
   AggregationRule,
@@ -56,7 +56,7 @@ export const clusterRoleBinding = defineKind<ClusterRoleBinding>(clusterRoleBind
   printer: bindingPrinter(),
 });
 
-/** @param kinds what may be bound */
+/** @param kinds the kinds that `roleRef` may refer to */
 function bindingRules(kinds: readonly string[]): SchemaRuleOptions<ClusterRoleBinding> {
   return {
     name: pathSegmentName,

@@ -1,4 +1,4 @@
-/** Where Services' addresses come from, and who has which. */
+/** A ServiceCIDR is a range from which Service IPs are allocated. An IPAddress records one allocation. */
 import { ipText, parseIp } from "../../base/ip.ts";
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { IPAddress, ParentReference, ServiceCIDR } from "../gen/types.ts";
@@ -78,7 +78,7 @@ function validateRanges(cidrs: readonly string[] | undefined): FieldError[] {
   return [...errors, invalid(rangesPath, cidrs, text)];
 }
 
-/** A range of the other family may be added, and that is all. */
+/** Allows only one change: adding a CIDR of the other IP family. */
 function validateRangeUpdate(next: readonly string[] | undefined, old: readonly string[] = []): FieldError[] {
   const isAddition = old.length === 1 && next?.length === 2;
   if (!isAddition && next?.length !== old.length) return immutable(next, old, rangesPath);

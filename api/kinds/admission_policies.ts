@@ -1,4 +1,6 @@
-/** Policies that the apiserver evaluates itself, in CEL. @see kubernetes pkg/apis/admissionregistration */
+/**
+ * Defines the admission policy kinds, whose CEL the apiserver evaluates. @see kubernetes pkg/apis/admissionregistration
+ */
 import type {
   MatchResources,
   MutatingAdmissionPolicy,

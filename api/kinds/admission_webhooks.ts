@@ -1,4 +1,4 @@
-/** Servers that are asked before an object is stored. @see kubernetes pkg/apis/admissionregistration */
+/** Defines the admission webhook configuration kinds. @see kubernetes pkg/apis/admissionregistration */
 import type { MutatingWebhook, MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from "../gen/types.ts";
 import { items } from "../json_value.ts";
 import { mutatingWebhookConfigurations, validatingWebhookConfigurations } from "../resources.ts";
@@ -32,7 +32,7 @@ export const validatingWebhookConfiguration = defineKind<ValidatingWebhookConfig
   },
 );
 
-/** @param mutating such hooks may be called again */
+/** @param mutating whether the webhooks have a `reinvocationPolicy` to default */
 function webhookRules({ mutating }: { mutating: boolean }): SchemaRuleOptions<MutatingWebhookConfiguration> {
   return {
     generationOf: ["webhooks"],

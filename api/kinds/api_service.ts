@@ -1,4 +1,4 @@
-/** APIServices: who serves which group version. */
+/** Defines APIServices, which map each group version to the server that serves it. */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { APIService } from "../gen/types.ts";
 import { dig, items, record, text } from "../json_value.ts";
@@ -11,7 +11,7 @@ import { columns } from "../table/columns.ts";
 import { formatTime } from "../time.ts";
 import { defineKind } from "./kind.ts";
 
-/** The condition of what the server itself serves. */
+/** The Available condition of an APIService that the apiserver serves itself. */
 export const localApiServiceCondition = {
   type: "Available",
   status: "True",

@@ -36,7 +36,7 @@ export const certificateSigningRequest = defineKind(certificateSigningRequests, 
   },
 });
 
-/** A PKCS#10 request for `CN=e2e`, signed by a key that is thrown away; base64 of PEM. */
+/** Returns a base64-encoded PEM PKCS#10 request for `CN=e2e`, signed by a throwaway key. */
 function exampleRequest(): string {
   return "LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0KTUlISk1IQUNBUUF3RGpFTU1Bb0dBMVVFQXd3RFpUSmxNRmt3RXdZ" +
     "SEtvWkl6ajBDQVFZSUtvWkl6ajBEQVFjRApRZ0FFNkgrUC8rdmtUTEloSnh6S1hCVTliMk5SU3V5S2lIN1JTekJrRjZVK1JxcFJ2" +

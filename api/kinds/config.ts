@@ -22,7 +22,7 @@ export const configMap = defineKind<ConfigMap>(configMaps, {
     validate: (object) => validateConfigMap(object),
     validateUpdate: (next, old) => [
       ...validateMetaUpdate(next.metadata, old.metadata),
-      ...validateSealed(next, old, ["data", "binaryData"]),
+      ...validateImmutableData(next, old, ["data", "binaryData"]),
       ...validateConfigMap(next),
     ],
   },
@@ -44,7 +44,7 @@ export const secret = defineKind<Secret>(secrets, {
     validateUpdate: (next, old) => [
       ...validateMetaUpdate(next.metadata, old.metadata),
       ...immutable(next.type, old.type, "type"),
-      ...validateSealed(next, old, ["data"]),
+      ...validateImmutableData(next, old, ["data"]),
       ...validateSecret(next),
     ],
   },
@@ -55,9 +55,9 @@ export const secret = defineKind<Secret>(secrets, {
   fields: (it) => ({ type: text(dig(it, "type")) }),
 });
 
-/** All values of one ConfigMap or Secret. */
+/** The maximum total size of the values in a ConfigMap or Secret. */
 const configBytesMax = 1024 * 1024;
-const sealedText = "field is immutable when `immutable` is set";
+const immutableMessage = "field is immutable when `immutable` is set";
 
 function validateConfigMap(config: ConfigMap): FieldError[] {
   const errors = validateMeta(config.metadata, metaRule);
@@ -73,7 +73,7 @@ function validateConfigMap(config: ConfigMap): FieldError[] {
     errors.push(...each(configMapKey(key), `binaryData[${key}]`, key));
     bytes += base64Length(value);
   }
-  // The path is upstream's: the object as a whole has no name.
+  // Upstream uses the path `[]` for the object as a whole.
   if (bytes > configBytesMax) errors.push(tooLong("[]", configBytesMax));
   return errors;
 }
@@ -84,18 +84,22 @@ interface Sealable {
   binaryData?: Record<string, string>;
 }
 
-/** An object marked immutable stays so, with its data. */
-function validateSealed(next: Sealable, old: Sealable, fields: readonly ("data" | "binaryData")[]): FieldError[] {
+/** Rejects changes to the data or the `immutable` flag of an immutable object. */
+function validateImmutableData(
+  next: Sealable,
+  old: Sealable,
+  fields: readonly ("data" | "binaryData")[],
+): FieldError[] {
   if (old.immutable !== true) return [];
   const errors: FieldError[] = [];
-  if (next.immutable !== true) errors.push(forbidden("immutable", sealedText));
+  if (next.immutable !== true) errors.push(forbidden("immutable", immutableMessage));
   for (const field of fields) {
-    if (!equalJson(next[field] ?? {}, old[field] ?? {})) errors.push(forbidden(field, sealedText));
+    if (!equalJson(next[field] ?? {}, old[field] ?? {})) errors.push(forbidden(field, immutableMessage));
   }
   return errors;
 }
 
-/** stringData is for writing only: it is folded into data. */
+/** Merges the write-only `stringData` into `data`. */
 function mergeStringData(secret: Secret): void {
   if (secret.stringData === undefined) return;
   const data = secret.data ??= {};
@@ -152,7 +156,7 @@ function validateJson(data: Readonly<Record<string, string>>, key: string): Fiel
   }
 }
 
-/** Go's words for a certificate or key that is no PEM text at all. */
+/** Returns Go's warning if a TLS Secret's certificate or key contains no PEM data. */
 function tlsWarnings({ type, data }: Secret): string[] {
   if (type !== "kubernetes.io/tls") return [];
   const isPem = (file: string) =>

@@ -49,7 +49,7 @@ export const customResourceDefinition = defineKind<CustomResourceDefinition>(cus
   storedUnder: "apiextensions.k8s.io/customresourcedefinitions",
 });
 
-/** As a list of one name, or of none. */
+/** Returns a list with the storage version's name, or an empty list if there is none. */
 function storageVersion({ spec }: CustomResourceDefinition): string[] {
   return spec.versions.filter(({ storage }) => storage).slice(0, 1).map(({ name }) => name);
 }

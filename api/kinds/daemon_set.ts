@@ -54,7 +54,7 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
       const { selector, template }: Selected = spec ?? {};
       const isEmpty = selector !== undefined && isEmptySelector(selector);
       return [
-        // That it must be there follows from the template's labels alone.
+        // A missing selector is reported only as a mismatch with the template's labels.
         ...selector === undefined ? [] : validateLabelSelector(selector, "spec.selector"),
         ...isUsable(selector) ? validateMatch({ selector, template }, "spec.template") : [],
         ...isEmpty ? [invalid("spec.selector", selector, "empty selector is invalid for daemonset")] : [],
@@ -115,7 +115,7 @@ const statusCounts = [
   "numberUnavailable",
 ] as const;
 
-/** Counts the templates of a DaemonSet: a field of old API versions that lives on as an annotation. */
+/** Holds a DaemonSet's template generation, which was a field in older API versions. */
 const generationAnnotation = "deprecated.daemonset.template.generation";
 
 function validateDaemonStrategy(set: DaemonSet): FieldError[] {

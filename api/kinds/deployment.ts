@@ -37,7 +37,7 @@ export const deployment = defineKind<Deployment>(deployments, {
     prepareForUpdate(next, old) {
       keepField(next, old, "status");
       countGeneration(next, old, "spec");
-      // Annotations are copied to ReplicaSets, so a change of them is work for the controller, too.
+      // Annotations are copied to ReplicaSets, so changing them also increments the generation.
       const changed = !equalJson(next.metadata?.annotations, old.metadata?.annotations);
       if (changed) next.metadata = { ...next.metadata, generation: (old.metadata?.generation ?? 0) + 1 };
     },

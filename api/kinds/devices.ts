@@ -1,4 +1,4 @@
-/** Devices: what nodes have, and who asks for them. */
+/** Defines the dynamic resource allocation (DRA) kinds. */
 import type { DeviceClass, ResourceClaimTemplate, ResourceSlice, ResourceV1ResourceClaim } from "../gen/types.ts";
 import { dig, items, record, text } from "../json_value.ts";
 import { deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices } from "../resources.ts";
@@ -87,7 +87,7 @@ export const resourceSlice = defineKind<ResourceSlice>(resourceSlices, {
   }),
 });
 
-/** Tolerations count their seconds from then. */
+/** Defaults each device taint's `timeAdded`, from which `tolerationSeconds` is counted. */
 function dateTaints({ spec }: ResourceSlice, { now }: RuleContext): void {
   for (const taint of (spec?.devices ?? []).flatMap(({ taints }) => taints ?? [])) taint.timeAdded ??= formatTime(now);
 }

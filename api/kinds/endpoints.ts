@@ -1,4 +1,4 @@
-/** Where a Service leads: Endpoints, and the EndpointSlices that took their place. */
+/** Defines Endpoints and their successor, EndpointSlices, which list a Service's backends. */
 import type { Endpoints, EndpointSlice } from "../gen/types.ts";
 import { equalJson, items, type Json, record, text, texts, whole } from "../json_value.ts";
 import { endpoints, endpointSlices } from "../resources.ts";
@@ -53,7 +53,7 @@ export const endpointSlice = defineKind<EndpointSlice>(endpointSlices, {
     prepareForCreate: (object) => dropTopology(object),
     prepareForUpdate(next, old) {
       dropTopology(next, old);
-      // The slice's Service and its manager are labels, so those count too.
+      // Label changes increment the generation too, because labels name the slice's Service and manager.
       const same = [
         (it: EndpointSlice) => it.metadata?.labels,
         (it: EndpointSlice) => [it.addressType, it.endpoints, it.ports],
@@ -76,7 +76,7 @@ export const endpointSlice = defineKind<EndpointSlice>(endpointSlices, {
   },
 });
 
-/** Ready addresses, each with each port of its subset. */
+/** Formats the ready addresses, each combined with every port of its subset. */
 function endpointList(subsets: readonly Json[]): string {
   if (subsets.length === 0) return "<none>";
   const all = subsets.flatMap((subset) => {
@@ -87,7 +87,7 @@ function endpointList(subsets: readonly Json[]): string {
   return all.length === 0 ? "" : firstFew(all, 3);
 }
 
-/** A field of a removed API version: writes cannot set it, and keep it only while the endpoints stay as they are. */
+/** Clears `deprecatedTopology`, a field of a removed API version, unless the endpoints are unchanged. */
 function dropTopology({ endpoints }: EndpointSlice, old?: EndpointSlice): void {
   if (!endpoints?.some(({ deprecatedTopology }) => deprecatedTopology) || equalJson(endpoints, old?.endpoints)) return;
   for (const endpoint of endpoints) delete endpoint.deprecatedTopology;

@@ -1,4 +1,4 @@
-/** Events, which two groups show in fields of different names. */
+/** Defines Events, which the core and events.k8s.io groups serve with different field names. */
 import { asCoreEvent, asNewEvent } from "../events.ts";
 import type { CoreV1Event, EventsV1Event } from "../gen/types.ts";
 import { dig, type Json, record, text, whole } from "../json_value.ts";
@@ -13,7 +13,7 @@ import { defineKind } from "./kind.ts";
 
 export const event = defineKind<CoreV1Event>(events, {
   example: { involvedObject: { namespace: "default" } },
-  // Old clients name an Event after its object, whatever that is called.
+  // Names are validated loosely, because old clients derive an Event's name from its object's name.
   rules: { name: pathSegmentName, anyFinalizer: true, check: (event) => validateEvent(event, "reportingComponent") },
   printer: {
     columns: columns(
@@ -51,7 +51,7 @@ export const event = defineKind<CoreV1Event>(events, {
   createsOnUpdate: true,
 });
 
-/** Stricter than the core group's: nothing is left to older clients. */
+/** The events.k8s.io Event. Its validation is stricter, since it need not support older clients. */
 export const newEvent = defineKind<EventsV1Event>(newEvents, {
   example: {
     eventTime: "2026-01-01T00:00:00.000000Z",
@@ -93,7 +93,7 @@ function eventFields(event: KubeObject): Record<string, string> {
   };
 }
 
-/** The same by the names that events.k8s.io has for them. */
+/** Like {@linkcode eventFields}, with the field names of events.k8s.io. */
 function newEventFields(event: KubeObject): Record<string, string> {
   return Object.fromEntries(
     Object.entries(eventFields(asCoreEvent(event as EventsV1Event)))

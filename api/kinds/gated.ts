@@ -5,7 +5,7 @@ import { clusterTrustBundle, podCertificateRequest } from "./pod_certificates.ts
 import { podGroup, workload } from "./pod_groups.ts";
 import { storageVersionMigration } from "./storage_version_migration.ts";
 
-const behind: Readonly<Record<FeatureGate, readonly Kind[]>> = {
+const kindsByGate: Readonly<Record<FeatureGate, readonly Kind[]>> = {
   ClusterTrustBundle: [clusterTrustBundle],
   ClusterTrustBundleProjection: [clusterTrustBundle],
   GangScheduling: [podGroup, workload],
@@ -16,5 +16,5 @@ const behind: Readonly<Record<FeatureGate, readonly Kind[]>> = {
 
 /** Returns the kinds that are served with these gates on. */
 export function kindsWith(gates: readonly FeatureGate[] = []): Kind[] {
-  return [...kinds, ...new Set(gates.flatMap((gate) => behind[gate]))];
+  return [...kinds, ...new Set(gates.flatMap((gate) => kindsByGate[gate]))];
 }

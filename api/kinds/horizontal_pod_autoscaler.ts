@@ -30,7 +30,7 @@ export const horizontalPodAutoscaler = defineKind<V2HorizontalPodAutoscaler>(hor
   },
 });
 
-/** The same objects, with what this version has no fields for in annotations. */
+/** The autoscaling/v1 view of the same objects. Fields that v1 lacks are carried in annotations. */
 export const firstHorizontalPodAutoscaler = defineKind<HorizontalPodAutoscaler>(firstHorizontalPodAutoscalers, {
   example: horizontalPodAutoscaler.example,
   rules: firstVersionRules(horizontalPodAutoscaler.rules),

@@ -114,7 +114,7 @@ export const cronJob = defineKind<CronJob>(cronJobs, {
   },
 });
 
-/** A CronJob appends eleven characters to its name. */
+/** Leaves room for the 11 characters that a CronJob appends to name its Jobs. */
 const cronNameMax = 52;
 
 function validateSchedule(schedule: string): FieldError[] {

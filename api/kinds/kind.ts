@@ -7,45 +7,43 @@ import type { Rules } from "../rules/types.ts";
 import { nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
 
-/** All that is special about one kind of object, for whoever serves it. */
+/** The kind-specific behavior that the apiserver needs to serve one kind. */
 export interface Kind {
   readonly info: ResourceInfo;
-  /** The least that an object says beside its type and a name. */
+  /** The fields of a minimal valid object, apart from its apiVersion, kind and name. */
   readonly example: Readonly<Record<string, unknown>>;
   readonly rules: Rules;
   readonly printer: Printer;
-  /**
-   * Returns every field that selectors may ask for beside name and namespace, also those that the object leaves out.
-   */
+  /** Returns all fields that field selectors support, including unset ones, except name and namespace. */
   fields(object: KubeObject): Readonly<Record<string, string>>;
   /** PUT to a name that does not exist creates the object. */
   readonly createsOnUpdate: boolean;
-  /** PUT without a resourceVersion overwrites. */
+  /** Whether a PUT without a resourceVersion overwrites the object. */
   readonly updatesUnconditionally: boolean;
-  /** DELETE answers with the object rather than a Status. */
+  /** Whether DELETE returns the object rather than a Status. */
   readonly returnsDeleted: boolean;
-  /** Where a client does not say what becomes of the dependents, they stay, and the client is told so in these words. */
+  /** If set, a DELETE without a propagation policy orphans the dependents and returns this warning. */
   readonly orphans?: { readonly warning: string };
   /** A top-level field that has no owners in managedFields. */
   readonly unowned?: string;
-  /** For whoever uses the kind at all; "" for nothing. */
+  /** A warning returned for every request for this kind, or "" if it is not deprecated. */
   readonly deprecated: string;
-  /** For whoever writes the object: what is taken, but hardly meant. @param old null for a new object */
+  /** Returns warnings about values that are valid but probably mistakes. @param old null for a create */
   warnings(next: KubeObject, old: KubeObject | null): readonly string[];
   /** Where kube-apiserver keeps the objects in etcd: `/registry/pods/`. */
   readonly prefix: string;
-  /** Absent: what is stored is what is served. */
+  /** Set if the objects are stored as another kind. */
   readonly storedAs?: OtherFace;
 }
 
-/** For a second way to show what another kind stores. Neither function changes what it is given. */
+/** Converts to and from the kind under which objects are stored. Neither function modifies its argument. */
 export interface OtherFace {
   readonly kind: Kind;
   read(stored: KubeObject): KubeObject;
   write(served: KubeObject): KubeObject;
 }
 
-/** A kind as its file says it: what is left out is as it is for most. `T` is what the schema makes of the objects. */
+/** The input of {@linkcode defineKind}. Omitted fields get common defaults. `T` is the decoded object's type. */
 export interface KindDefinition<T extends KubeObject> {
   readonly example?: Readonly<Record<string, unknown>>;
   /** Additions to the rules that follow from the schema, or complete rules in their place. */
@@ -58,9 +56,9 @@ export interface KindDefinition<T extends KubeObject> {
   readonly orphans?: Kind["orphans"];
   readonly unowned?: string;
   readonly deprecated?: string;
-  /** In upstream's words; common ones are in `api/warnings/`. */
+  /** Returns warnings in upstream's wording. Shared ones are in `api/warnings/`. */
   readonly warnings?: (next: T, old: T | null) => readonly string[];
-  /** Under `/registry/`, where that is not the resource's name. */
+  /** The key prefix below `/registry/`, if it differs from the resource name. */
   readonly storedUnder?: string;
   readonly storedAs?: OtherFace;
 }
@@ -71,14 +69,14 @@ export function defineKind<T extends KubeObject>(info: ResourceInfo, definition:
     info,
     example: definition.example ?? {},
     rules: "validate" in rules ? rules : schemaRules(info, rules),
-    printer: definition.printer ?? (storedAs === undefined ? plainPrinter : printerOfFace(storedAs)),
+    printer: definition.printer ?? (storedAs === undefined ? plainPrinter : printerViaStoredKind(storedAs)),
     fields: definition.fields ?? (() => noFields),
     createsOnUpdate: definition.createsOnUpdate ?? false,
     updatesUnconditionally: definition.updatesUnconditionally ?? true,
     returnsDeleted: definition.returnsDeleted ?? false,
     ...omitUndefined({ orphans: definition.orphans, unowned: definition.unowned, storedAs }),
     deprecated: definition.deprecated ?? "",
-    // The codec has seen to it that what comes here is a `T`, as for the rules.
+    // The codec has already validated both objects as `T`.
     warnings: warnings === undefined ? () => [] : (next, old) => warnings(next as T, old as T | null),
     prefix: `/registry/${storedUnder}/`,
   };
@@ -86,22 +84,23 @@ export function defineKind<T extends KubeObject>(info: ResourceInfo, definition:
 
 const noFields: Readonly<Record<string, string>> = Object.freeze({});
 
-/** When rather than how long ago: what upstream prints of kinds without a printer. */
+/** Upstream's default printer, which shows the creation time instead of the age. */
 const plainPrinter: Printer = {
   columns: columns("Name", "Created At@"),
   cells: (it) => [nameOf(it), text(dig(it, "metadata", "creationTimestamp"))],
 };
 
-/** The columns of what is stored, and the cells too. */
-function printerOfFace({ kind, write }: OtherFace): Printer {
+/** Returns a printer that converts each object to its stored kind and uses that kind's printer. */
+function printerViaStoredKind({ kind, write }: OtherFace): Printer {
   const { columns, cells } = kind.printer;
   return { columns, cells: (it, now) => cells({ ...write(it) }, now) };
 }
 
-/** The object under another version of its resource. @param versions all kinds of that resource */
+/** Converts an object to another version of its resource. @param versions all kinds of that resource */
 export function convertBetween(versions: readonly Kind[], object: KubeObject, apiVersion: string): KubeObject {
   if (object.apiVersion === apiVersion) return object;
-  const faceOf = (version: string | undefined) => versions.find(({ info }) => apiVersionOf(info) === version)?.storedAs;
-  const stored = faceOf(object.apiVersion)?.write(object) ?? object;
-  return faceOf(apiVersion)?.read(stored) ?? stored;
+  const conversionOf = (version: string | undefined) =>
+    versions.find(({ info }) => apiVersionOf(info) === version)?.storedAs;
+  const stored = conversionOf(object.apiVersion)?.write(object) ?? object;
+  return conversionOf(apiVersion)?.read(stored) ?? stored;
 }

@@ -44,8 +44,8 @@ import { persistentVolume, persistentVolumeClaim } from "./volumes.ts";
 export type { Kind } from "./kind.ts";
 
 /**
- * Every kind that is stored, in discovery order; of the versions of one resource that first by which it is stored.
- * Stores, tables, discovery, field selectors and the tests read this list. docs/development/add-an-api-kind.md
+ * All stored kinds in discovery order, with each resource's storage version first. Storage, tables, discovery, field
+ * selectors and tests all use this list. See docs/development/add-an-api-kind.md.
  */
 export const kinds: readonly Kind[] = [
   configMap,
@@ -112,7 +112,7 @@ export const kinds: readonly Kind[] = [
 
 const byInfo: ReadonlyMap<ResourceInfo, Kind> = new Map(kinds.map((kind) => [kind.info, kind]));
 
-/** @param info of a stored resource that is built in */
+/** Returns the definition of a built-in stored resource. */
 export function kindOf(info: ResourceInfo): Kind {
   const kind = byInfo.get(info);
   invariant(kind !== undefined, `${info.resource} has no definition`);

@@ -23,7 +23,7 @@ export const namespace = defineKind<Namespace>(namespaces, {
       if (object.status !== undefined) object.status.phase ??= "Active";
     },
     prepareForCreate(namespace) {
-      // A generated name was not known yet when defaults were set.
+      // Set the label again: a generated name is not yet known when defaults are applied.
       labelWithName(namespace);
       namespace.status = { phase: "Active" };
       const finalizers = namespace.spec?.finalizers ?? [];
@@ -32,7 +32,7 @@ export const namespace = defineKind<Namespace>(namespaces, {
       }
     },
     prepareForUpdate(next, old) {
-      // Finalizers of the spec have a path of their own: /finalize.
+      // `spec.finalizers` can be changed only through the /finalize subresource.
       keepField(next, old, "spec");
       keepField(next, old, "status");
     },

@@ -17,7 +17,7 @@ export const networkPolicy = defineKind<NetworkPolicy>(networkPolicies, {
     generationOf: ["spec"],
     setDefaults(object) {
       const spec = specOf(object);
-      // Go writes the selector whether it says anything or not.
+      // Go always serializes the selector, even if it is empty.
       spec.podSelector ??= {};
       for (const rule of [...spec.ingress ?? [], ...spec.egress ?? []]) {
         for (const port of rule.ports ?? []) port.protocol ??= "TCP";
@@ -57,7 +57,7 @@ function portAt({ protocol, port, endPort }: NetworkPolicyPort, at: string): Fie
     const how = port === undefined ? "not specified" : "non-numeric";
     return [...errors, invalid(`${at}.endPort`, endPort, `may not be specified when \`port\` is ${how}`)];
   }
-  // Upstream shows the first port here, not the last.
+  // Upstream reports the value of `port` here, not `endPort`.
   if (endPort < port) errors.push(invalid(`${at}.endPort`, port, "must be greater than or equal to `port`"));
   return [...errors, ...portNumberOrName(endPort, `${at}.endPort`)];
 }

@@ -22,7 +22,7 @@ export const node = defineKind<Node>(nodes, {
     ...metadataRules(metaRule),
     setDefaults(node) {
       const spec = node.spec ??= {};
-      // Each fills the other in; where they disagree, the older field wins.
+      // Keep `podCIDR` and `podCIDRs` in sync. If they disagree, `podCIDR` wins.
       if (spec.podCIDR !== undefined && spec.podCIDR !== spec.podCIDRs?.[0]) spec.podCIDRs = [spec.podCIDR];
       else if (spec.podCIDRs?.[0]) spec.podCIDR = spec.podCIDRs[0];
       const status = node.status;
@@ -36,7 +36,7 @@ export const node = defineKind<Node>(nodes, {
     validate: (node) => {
       return [
         ...validateMeta(node.metadata, metaRule),
-        // Upstream files a node's taints under metadata.
+        // Upstream reports taint errors under `metadata`.
         ...validateTaints(node.spec?.taints, "metadata.taints"),
         ...validateResources(node),
         ...validateCidrs(node.spec?.podCIDRs ?? []),

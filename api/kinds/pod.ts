@@ -9,7 +9,7 @@ import { template } from "./examples.ts";
 import { podWarnings } from "../warnings/pod.ts";
 import { defineKind } from "./kind.ts";
 
-/** A Pod's rules have files of their own, beginning with `api/rules/pod.ts`. */
+/** The Pod kind. Its defaulting and validation start in `api/rules/pod.ts`. */
 export const pod = defineKind<Pod>(pods, {
   example: { spec: template.spec },
   warnings: podWarnings,
@@ -77,7 +77,7 @@ interface Tally {
   reason: string;
 }
 
-/** The STATUS column's word and the counts beside it, in upstream's order of precedence. */
+/** Computes the STATUS, READY and RESTARTS columns, using upstream's order of precedence. */
 export function podState(pod: Json): Tally {
   const status = record(pod["status"]);
   const phase = text(status["phase"]);
@@ -122,7 +122,7 @@ function containerState(pod: Json, tally: Tally): void {
     items(dig(pod, "spec", "initContainers")).map(record).filter((it) => it["restartPolicy"] === "Always")
       .map((it) => it["name"]),
   );
-  // Once the pod is initialized only the restarts of what keeps running count.
+  // Once the pod is initialized, only sidecars and regular containers count toward restarts.
   tally.restarts = 0;
   tally.lastRestart = 0;
   for (const status of items(dig(pod, "status", "initContainerStatuses")).map(record)) {

@@ -23,7 +23,7 @@ export const clusterTrustBundle = defineKind<V1beta1ClusterTrustBundle>(clusterT
   example: { spec: { trustBundle: "PEM" } },
   fields: (it) => ({ "spec.signerName": text(dig(it, "spec", "signerName")) }),
   rules: {
-    // It depends on the signer.
+    // The name depends on the signer, so `check` validates it.
     name: () => [],
     check({ metadata: { name = "" } = {}, spec }) {
       const { signerName = "", trustBundle = "" } = spec ?? {};
@@ -97,7 +97,7 @@ export const podCertificateRequest = defineKind<V1beta1PodCertificateRequest>(po
   },
 });
 
-/** A request is answered once, by one condition. */
+/** Validates a status update. The status can be set only once, with exactly one condition. */
 function checkStatus({ status = {} }: V1beta1PodCertificateRequest, old: V1beta1PodCertificateRequest): FieldError[] {
   if (equalJson(status, old.status ?? {})) return [];
   const refuse = (why: string) => [invalid("status", "<value omitted>", why)];

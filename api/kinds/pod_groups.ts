@@ -1,4 +1,4 @@
-/** Pods that are scheduled together (KEP-4671). */
+/** Defines the kinds for gang scheduling (KEP-4671). */
 import { duplicate, type FieldError, invalid, required, tooMany } from "../field_errors.ts";
 import type { V1alpha2PodGroup, V1alpha2PodGroupSpec, V1alpha2Workload } from "../gen/types.ts";
 import { dig, items, text } from "../json_value.ts";
@@ -24,7 +24,7 @@ function checkPolicy(spec: V1alpha2PodGroupSpec | undefined, path: string): Fiel
     : [invalid(`${field}.gang.minCount`, gang.minCount, "must be greater than or equal to 1")];
 }
 
-/** Fields behind gates that are always off here are dropped, as upstream drops them. */
+/** Drops the fields whose feature gates are always off here, as upstream does. */
 function dropGated(spec: Partial<V1alpha2PodGroupSpec> = {}): void {
   for (
     const field of [

@@ -48,7 +48,7 @@ export const priorityClass = defineKind<PriorityClass>(priorityClasses, {
   },
 });
 
-/** Priorities above belong to the system. @see kubernetes pkg/apis/scheduling HighestUserDefinablePriority */
+/** Higher priorities are reserved for the system. @see kubernetes pkg/apis/scheduling HighestUserDefinablePriority */
 const highestUserPriority = 1_000_000_000;
 
 const systemPriorities: Readonly<Record<string, number>> = {

@@ -18,7 +18,7 @@ export const limitRange = defineKind<LimitRange>(limitRanges, {
   example: { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } },
   rules: {
     setDefaults: defaultLimitRange,
-    // Alone among all kinds it needs no name.
+    // Unlike all other kinds, a LimitRange may omit its name, which then defaults to its UID.
     prepareForCreate: ({ metadata = {} }) => void (metadata.name ||= metadata.uid ?? ""),
     check: validateLimitRange,
   },

@@ -1,4 +1,4 @@
-/** ReplicaSets and their elder sisters. */
+/** Defines ReplicaSets and ReplicationControllers. */
 import { type FieldError, required } from "../field_errors.ts";
 import type { ReplicaSet, ReplicationController } from "../gen/types.ts";
 import { dig, record, whole } from "../json_value.ts";
@@ -108,7 +108,7 @@ export const replicationController = defineKind<ReplicationController>(replicati
   printer,
   fields: replicasField,
   storedUnder: "controllers",
-  // Nothing is said of it: upstream does not either.
+  // Pods are orphaned by default without a warning, as upstream.
   orphans: { warning: "" },
 });
 

@@ -26,7 +26,7 @@ export const runtimeClass = defineKind<RuntimeClass>(runtimeClasses, {
         ...labelAt(handler, "handler"),
         ...validateOverhead(overhead?.podFixed ?? {}, "overhead"),
         ...validateLabels(scheduling?.nodeSelector, "scheduling.nodeSelector"),
-        // The path is doubled upstream.
+        // Upstream repeats `tolerations` in this path.
         ...validateTolerations(scheduling?.tolerations, "scheduling.tolerations.tolerations"),
         ...eachItem(scheduling?.tolerations, "scheduling.tolerations", (toleration, at) => {
           const { key, operator, value, effect } = toleration;

@@ -43,7 +43,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
       : []),
   ],
   rules: {
-    // It becomes its pods' host name.
+    // The name becomes part of the pods' hostnames, so it must be a DNS label.
     name: nameRules.label,
     anyGenerateName: true,
     generationOf: ["spec"],
@@ -81,7 +81,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
         ...validateStatefulStrategy(spec?.updateStrategy ?? {}, "spec.updateStrategy"),
         ...oneOf(whenDeleted, `${retention}.whenDeleted`, ["Retain", "Delete"]),
         ...oneOf(whenScaled, `${retention}.whenScaled`, ["Retain", "Delete"]),
-        // Older objects may have any name there: their pods could not be made, but they can be changed.
+        // Validate only on create, so that existing objects with an invalid `serviceName` can still be updated.
         ...old === undefined && !unset(serviceName) ? labelAt(serviceName, "spec.serviceName") : [],
         ...eachItem(
           old === undefined ? spec?.volumeClaimTemplates : [],
@@ -137,7 +137,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
   },
 });
 
-/** The pods' template with the volumes that they get from their claims: containers mount those, too. */
+/** Returns the pod template plus a volume for each claim template, so that mounts of them pass validation. */
 function withClaims(spec: StatefulSetSpec | undefined): PodTemplateSpec | undefined {
   const { template, volumeClaimTemplates: claims = [] }: Partial<StatefulSetSpec> = spec ?? {};
   if (template?.spec === undefined || claims.length === 0) return template;
@@ -155,7 +155,7 @@ function validateStatefulStrategy(strategy: StatefulSetUpdateStrategy, path: str
   return [invalid(`${path}.rollingUpdate`, rollingUpdate, "only allowed for updateStrategy 'RollingUpdate'")];
 }
 
-/** A claim inside a template is a whole object, with its defaults. */
+/** Applies the defaults of a complete PersistentVolumeClaim to a claim template. */
 function defaultClaimTemplate(claim: PersistentVolumeClaim): void {
   claim.apiVersion = "v1";
   claim.kind = "PersistentVolumeClaim";

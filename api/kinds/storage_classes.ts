@@ -1,4 +1,4 @@
-/** Kinds of storage to choose from. @see kubernetes pkg/apis/storage/v1/defaults.go and validation */
+/** Defines the storage and volume attribute classes. @see kubernetes pkg/apis/storage/v1/defaults.go and validation */
 import type { StorageClass, VolumeAttributesClass } from "../gen/types.ts";
 import { dig, type Json, record, text } from "../json_value.ts";
 import { storageClasses, volumeAttributesClasses } from "../resources.ts";

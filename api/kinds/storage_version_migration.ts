@@ -1,4 +1,4 @@
-/** Asks for every object of a resource to be written anew (KEP-4192). */
+/** Defines StorageVersionMigration, which requests a rewrite of every object of a resource (KEP-4192). */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { V1beta1StorageVersionMigration as Migration } from "../gen/types.ts";
 import { dig, items, text } from "../json_value.ts";
@@ -8,7 +8,7 @@ import { nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
-/** The types of its conditions that hold. */
+/** Returns the types of the migration's conditions whose status is True. */
 function statesOf(migration: unknown): string[] {
   return items(dig(migration, "status", "conditions")).flatMap((it) =>
     dig(it, "status") === "True" ? text(dig(it, "type")) : []

@@ -32,7 +32,7 @@ export const podTemplate = defineKind<PodTemplate>(podTemplates, {
   },
 });
 
-/** A template that a DaemonSet or StatefulSet had. */
+/** A past revision of a DaemonSet's or StatefulSet's template. */
 export const controllerRevision = defineKind<ControllerRevision>(controllerRevisions, {
   example: { revision: 1, data: { a: 1 } },
   rules: {

@@ -1,4 +1,4 @@
-/** Volumes and who claims them. @see kubernetes pkg/apis/core/v1/defaults.go and validation */
+/** Defines PersistentVolumes and their claims. @see kubernetes pkg/apis/core/v1/defaults.go and validation */
 import type { PersistentVolume, PersistentVolumeClaim } from "../gen/types.ts";
 import { dig, record, text, texts } from "../json_value.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../resources.ts";
@@ -151,7 +151,7 @@ const shortModes: Readonly<Record<string, string>> = {
   ReadWriteOncePod: "RWOP",
 };
 
-/** `RWO,RWX`: each once, in upstream's order. */
+/** Formats access modes as `RWO,RWX`, deduplicated and in upstream's order. */
 function shownModes(modes: unknown): string {
   const given = new Set(texts(modes));
   return ["ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"]

@@ -2,8 +2,8 @@ import { kindOf } from "../codec/typed.ts";
 import { ApiError, badRequest, plainFailure, requestEntityTooLarge, statusCodes } from "../status.ts";
 
 /**
- * `malformed`: no patch of its kind (400). `too-large`: over a limit (413). `inapplicable`: to this object (422).
- * `unmergeable`: a strategic merge that fails half-way, for which upstream has no better code than 500.
+ * Why a patch failed: `malformed` (400), `too-large` (413), `inapplicable` to this object (422), or `unmergeable`, a
+ * strategic merge that fails partway (500, as upstream).
  */
 export type PatchFault = "malformed" | "too-large" | "inapplicable" | "unmergeable";
 
@@ -18,12 +18,12 @@ export class PatchError extends Error {
   }
 }
 
-/** As Go's decoder says that `value` is not of a type. */
+/** Returns the error that Go's decoder gives when `value` is not of the expected type. */
 export function undecodable(value: unknown, type: string, prefix = "error decoding patch: "): PatchError {
   return new PatchError("malformed", `${prefix}json: cannot unmarshal ${kindOf(value)} into Go ${type}`);
 }
 
-/** The answer for a patch that failed. */
+/** Converts a patch failure to an API error. */
 export function patchFailure(error: PatchError): ApiError {
   switch (error.fault) {
     case "malformed":
@@ -33,7 +33,8 @@ export function patchFailure(error: PatchError): ApiError {
     case "unmergeable":
       return plainFailure(error.message);
     case "inapplicable":
-      // Upstream's sentence, which keeps to itself what it was: kubectl prints a cause instead of it, and without its field.
+      // This is upstream's generic message. No cause is added, because kubectl would print it instead, without its
+      // field.
       return new ApiError({
         kind: "Status",
         apiVersion: "v1",

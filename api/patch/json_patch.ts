@@ -36,7 +36,7 @@ function readOperation(raw: unknown): Operation {
     case "add":
     case "replace":
     case "test":
-      // A missing value stands for null, as upstream's library has it.
+      // A missing value is treated as null, as in upstream's library.
       return { op, path, value: Object.hasOwn(raw, "value") ? raw.value : null };
     case "remove":
       return { op, path };
@@ -51,10 +51,7 @@ function readOperation(raw: unknown): Operation {
   }
 }
 
-/**
- * The document after all operations; the one given is not changed.
- * @throws PatchError
- */
+/** Applies the patch to a copy of `document`. @throws PatchError */
 export function applyJsonPatch(document: unknown, patch: unknown): unknown {
   const operations = readJsonPatch(patch);
   let root = clone(document);
@@ -65,7 +62,7 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
         root = put(root, operation.path, clone(operation.value), "add");
         break;
       case "replace":
-        // Beyond RFC 6902, as upstream's library: a missing member of an object is added. CSI's sidecars rely on it.
+        // Like upstream's library, and unlike RFC 6902, add a missing member. CSI sidecars rely on this.
         root = put(root, operation.path, clone(operation.value), "replace");
         break;
       case "test":
@@ -77,7 +74,7 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
         root = remove(root, operation.path, "remove");
         break;
       case "copy": {
-        // Beyond RFC 6902, as upstream's library: a missing member of an object is copied as null.
+        // Like upstream's library, and unlike RFC 6902, copy a missing member as null.
         const isMember = operation.from !== "" && isRecord(parentOf(root, operation.from, "copy").parent);
         const value = isMember ? lookup(root, operation.from) : find(root, operation.from, "copy");
         copiedBytes += jsonText(value)?.length ?? 0;
@@ -109,10 +106,10 @@ function tokens(path: string): string[] | undefined {
   return path.slice(1).split("/").map((part) => part.replaceAll("~1", "/").replaceAll("~0", "~"));
 }
 
-/** The list position a token names, `-` being the end; negative when it names none. */
+/** Returns the list index for a token, where `-` is the end. The result is negative if the token is invalid. */
 function position(list: readonly unknown[], token: string, inserts = false): number {
   if (token === "-") return list.length;
-  // Beyond RFC 6902, as upstream's library: -1 is the last.
+  // Upstream's library extends RFC 6902 with negative indexes: -1 is the last item.
   if (/^-[1-9][0-9]{0,8}$/.test(token)) return list.length + (inserts ? 1 : 0) + Number(token);
   return /^[0-9]{1,9}$/.test(token) ? Number(token) : -1;
 }
@@ -126,7 +123,7 @@ function child(parent: unknown, token: string): { readonly value: unknown } | un
   return undefined;
 }
 
-/** The value at `path`; undefined where there is none. */
+/** Returns the value at `path`, or null if there is none. */
 function lookup(root: unknown, path: string): unknown {
   let at: { readonly value: unknown } | undefined = { value: root };
   for (const token of tokens(path) ?? ["\0"]) {
@@ -147,7 +144,7 @@ function find(root: unknown, path: string, op: string): unknown {
   return at.value;
 }
 
-/** The container that `path`'s last token is in. */
+/** Returns the parent container of `path` and the path's last token. */
 function parentOf(root: unknown, path: string, op: string): { readonly parent: unknown; readonly last: string } {
   const parts = tokens(path);
   if (parts === undefined) throw missing(op, path);

@@ -1,7 +1,7 @@
-/** Bounds on a single patch, upstream's numbers. */
+/** Limits on a single patch, the same as upstream's. */
 export const patchLimits = {
   /** Operations in one JSON patch. */
   operationsMax: 10_000,
-  /** Values that all `copy` operations of one JSON patch may add, counted as JSON text. */
+  /** The total JSON size that the `copy` operations of one patch may add. */
   copiedBytesMax: 3 * 1024 * 1024,
 } as const;

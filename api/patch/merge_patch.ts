@@ -2,7 +2,7 @@
 import { PatchError, undecodable } from "./errors.ts";
 import { clone, equalJson, isRecord, type Json, setOwn } from "../json_value.ts";
 
-/** The document after the patch; neither argument is changed. @throws PatchError malformed when it is no object */
+/** Applies the patch without modifying either argument. @throws PatchError if the patch is not an object */
 export function applyMergePatch(document: unknown, patch: unknown): Json {
   if (patch === null) throw new PatchError("malformed", "Invalid JSON Patch");
   if (!isRecord(patch)) throw undecodable(patch, "value of type map[string]interface {}");

@@ -1,4 +1,4 @@
-/** Patches over plain JSON values. What comes out must go through `decodeValue` of the codec before it is stored. */
+/** Applies patches to plain JSON values. Results must pass through the codec's `decodeValue` before being stored. */
 export { PatchError, patchFailure, type PatchFault } from "./errors.ts";
 export { applyJsonPatch, readJsonPatch } from "./json_patch.ts";
 export { patchLimits } from "./limits.ts";

@@ -1,6 +1,6 @@
 /**
- * Strategic merge patch: lists merge by key where the schema says so, and directives inside the patch say more:
- * `$patch: replace|delete`, `$retainKeys`, `$deleteFromPrimitiveList/F`, `$setElementOrder/F`.
+ * Strategic merge patch. Lists with a merge key in the schema are merged by that key. The supported directives are
+ * `$patch: replace|delete`, `$retainKeys`, `$deleteFromPrimitiveList/F` and `$setElementOrder/F`.
  * @see sig-api-machinery strategic-merge-patch.md
  */
 import { type FieldSchema, findSchema, type TypeSchema } from "../schema.ts";
@@ -15,7 +15,7 @@ const deletePrefix = "$deleteFromPrimitiveList/";
 const orderPrefix = "$setElementOrder/";
 
 /**
- * The document after the patch; neither argument is changed.
+ * Applies the patch without modifying either argument.
  * @param type full type name of the document
  * @throws PatchError
  */
@@ -47,7 +47,7 @@ function metaOf(schema: TypeSchema | undefined, name: string): Meta {
   };
 }
 
-/** Both arguments are the caller's copies and may be used up. */
+/** Merges `patch` into `original`. Both may be modified, so callers pass copies. */
 function mergeMap(original: Json, patch: Json, schema: TypeSchema | undefined): Json {
   if (Object.hasOwn(patch, patchKey)) {
     const directive = patch[patchKey];
@@ -92,7 +92,7 @@ function unmergeable(message: string): PatchError {
   return new PatchError("unmergeable", message);
 }
 
-/** As Go's `%s` prints it. */
+/** Formats a value as Go's `%s` does. */
 function goString(value: unknown): string {
   if (value === null) return "%!s(<nil>)";
   return typeof value === "number" ? `%!s(int64=${value})` : goValue(value);
@@ -106,7 +106,7 @@ function unexpected(type: string, value: unknown): PatchError {
   return unmergeable(`expected a ${type}, but received a ${value === null ? goString(value) : kindOf(value)}`);
 }
 
-/** `$retainKeys: [a, b]`: whatever else the object has goes. */
+/** Applies `$retainKeys: [a, b]`, which deletes every other key of the object. */
 function retainKeys(original: Json, patch: Json): void {
   if (!Object.hasOwn(patch, retainKeysKey)) return;
   const keep = patch[retainKeysKey];
@@ -120,7 +120,7 @@ function retainKeys(original: Json, patch: Json): void {
   for (const key of Object.keys(original)) if (!keep.includes(key)) delete original[key];
 }
 
-/** `$setElementOrder/F: [...]`: merges F now, then puts its items into that order. */
+/** Applies each `$setElementOrder/F` directive: merges the list F, then sorts it into the given order. */
 function setOrders(original: Json, patch: Json, schema: TypeSchema | undefined): void {
   for (const key of Object.keys(patch)) {
     if (!key.startsWith("$setElementOrder")) continue;
@@ -146,7 +146,7 @@ function setOrders(original: Json, patch: Json, schema: TypeSchema | undefined):
     delete patch[name];
     let merged: unknown[];
     if (server !== undefined && change !== undefined) {
-      // A primitive list's deletions come with the order and are applied before it.
+      // Apply a primitive list's deletions before ordering it.
       deletePrimitives(original, patch, name);
       const current = original[name];
       merged = meta.merge ? mergeList(Array.isArray(current) ? current : [], change, meta) : clean(change);
@@ -170,7 +170,7 @@ function deletePrimitives(original: Json, patch: Json, name: string): void {
   delete patch[key];
 }
 
-/** The items of a patch must stand in the order that the patch itself asks for. */
+/** Checks that the patch's items appear in the same order as in its `$setElementOrder` list. */
 function checkOrder(change: readonly unknown[], order: readonly unknown[], mergeKey: string | undefined): void {
   let at = 0;
   for (const item of change) {
@@ -241,7 +241,7 @@ function mergeList(server: readonly unknown[], change: readonly unknown[], meta:
   for (const item of plain) {
     const at = base.findIndex((other) => same(other, item, mergeKey));
     const other = base[at];
-    // The key fields stay out of a merge's way: they are equal.
+    // The merge key is equal on both sides, so merging it has no effect.
     if (isRecord(other)) base[at] = mergeMap(other, { ...item }, meta.schema);
     else base.push(withoutDirectives(item));
   }
@@ -255,8 +255,8 @@ function unique(list: readonly unknown[]): unknown[] {
 }
 
 /**
- * Items named in `order` in that order; the others as the server had them. Where the two meet, an item of the server
- * goes first only if the server had it before the other: so wholly new items come first.
+ * Sorts the items named in `order` and interleaves the others in their server order. An unnamed item precedes a named
+ * one only if it did on the server, so new items come first.
  */
 function ordered(
   items: readonly unknown[],
@@ -281,7 +281,7 @@ function ordered(
   return result;
 }
 
-/** A value that is taken over as a whole: directives and nulls in it have nothing to act on. */
+/** Strips directives and nulls from a value that is copied whole, since there is nothing to apply them to. */
 function withoutDirectives(value: unknown): unknown {
   if (Array.isArray(value)) {
     return value.filter((item) => !(isRecord(item) && item[patchKey] === "delete"))

@@ -1,4 +1,4 @@
-/** Webhooks, admission policies and their bindings. The apiserver compiles their CEL. */
+/** Validates webhooks, admission policies and their bindings. The apiserver compiles their CEL. */
 import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type {
   MatchCondition,
@@ -38,7 +38,7 @@ const failurePolicies = ["Fail", "Ignore"];
 const matchPolicies = ["Equivalent", "Exact"];
 const reinvocationPolicies = ["IfNeeded", "Never"];
 
-/** Not empty, and `*` stands alone. */
+/** Checks that the list is not empty and that `*`, if present, is its only item. */
 function wildcardList(list: readonly string[] = [], path: string, what: string): FieldError[] {
   if (list.length === 0) return [required(path)];
   return list.length > 1 && list.includes("*")
@@ -62,7 +62,7 @@ function validateResources(resources: readonly string[] = [], path: string): Fie
   if (resources.length > 1 && earlier.has("*/*")) {
     errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
   }
-  // Kubernetes looks only at the last entry that has no subresource.
+  // Upstream checks only the last entry without a subresource.
   if (earlier.has("*") && resources.findLast((entry) => entry !== "" && !entry.includes("/")) !== "*") {
     errors.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
   }

@@ -122,25 +122,26 @@ function validatePolicy(policy: Partial<V2HPAScalingPolicy>, path: string): Fiel
 
 const stored = (object: KubeObject): KubeObject => storedAutoscaler(object as HorizontalPodAutoscaler);
 
-/** Has the stored face of an object of autoscaling/v1 changed, and the object with it. */
-function throughStored(object: KubeObject, change: (face: KubeObject) => void): void {
-  const face = stored(object);
-  change(face);
+/** Converts an autoscaling/v1 object to v2, applies `change`, and writes the result back in place. */
+function throughStored(object: KubeObject, change: (converted: KubeObject) => void): void {
+  const converted = stored(object);
+  change(converted);
   const fields = fieldsOf(object);
   for (const name of Object.keys(fields)) delete fields[name];
-  Object.assign(fields, firstVersionAutoscaler(face as V2HorizontalPodAutoscaler));
+  Object.assign(fields, firstVersionAutoscaler(converted as V2HorizontalPodAutoscaler));
 }
 
-/** The rules of autoscaling/v1: those of what is stored, whose fields upstream's messages name too. */
+/** Adapts the autoscaling/v2 rules to v1. Errors use v2 field paths, as upstream's do. */
 export function firstVersionRules(rules: Rules): Rules {
   return {
     hasGeneration: rules.hasGeneration,
-    setDefaults: (object) => throughStored(object, (face) => rules.setDefaults(face)),
-    prepareForCreate: (object, context) => throughStored(object, (face) => rules.prepareForCreate(face, context)),
+    setDefaults: (object) => throughStored(object, (converted) => rules.setDefaults(converted)),
+    prepareForCreate: (object, context) =>
+      throughStored(object, (converted) => rules.prepareForCreate(converted, context)),
     prepareForUpdate: (next, old, context) =>
-      throughStored(next, (face) => rules.prepareForUpdate(face, stored(old), context)),
+      throughStored(next, (converted) => rules.prepareForUpdate(converted, stored(old), context)),
     prepareForStatusUpdate: (next, old, context) =>
-      throughStored(next, (face) => rules.prepareForStatusUpdate(face, stored(old), context)),
+      throughStored(next, (converted) => rules.prepareForStatusUpdate(converted, stored(old), context)),
     validate: (object, context) => rules.validate(stored(object), context),
     validateUpdate: (next, old, context) => rules.validateUpdate(stored(next), stored(old), context),
     validateStatusUpdate: (next, old, context) => rules.validateStatusUpdate(stored(next), stored(old), context),

@@ -11,7 +11,7 @@ import { pathSegmentName } from "./schema_rules.ts";
 
 const sourceTypes = ["ContainerResource", "External", "Object", "Pods", "Resource"];
 
-/** The field of each type of metric, in the order in which they are looked at. */
+/** Maps each metric type to its field, in validation order. */
 const fields = {
   Object: "object",
   External: "external",
@@ -21,7 +21,7 @@ const fields = {
 } as const satisfies Record<string, keyof V2MetricSpec>;
 type Field = (typeof fields)[keyof typeof fields];
 
-/** @param before those of the object that is updated: what was invalid there may stay so */
+/** @param before the old object's metrics on an update; an apiVersion that was invalid there is still accepted */
 export function validateMetrics(
   metrics: readonly V2MetricSpec[],
   path: string,
@@ -85,7 +85,7 @@ function validateSource(metric: V2MetricSpec, field: Field, path: string, check:
     case "resource":
       return [
         ...unset(resource?.name) ? [required(`${path}.name`, "must specify a resource name")] : [],
-        ...validateUse(resource?.target, path),
+        ...validateResourceTarget(resource?.target, path),
       ];
     case "containerResource": {
       const { name, container } = containerResource ?? {};
@@ -96,7 +96,7 @@ function validateSource(metric: V2MetricSpec, field: Field, path: string, check:
         ...unset(container)
           ? [required(`${path}.container`, "must specify a container")]
           : labelAt(container, `${path}.container`),
-        ...validateUse(containerResource?.target, path),
+        ...validateResourceTarget(containerResource?.target, path),
       ];
     }
   }
@@ -111,8 +111,8 @@ function needsValue(target: V2MetricTarget | undefined, path: string, text: stri
   return isSet ? [] : [required(`${path}.target.averageValue`, text)];
 }
 
-/** The target of what the containers use of a resource. */
-function validateUse(target: V2MetricTarget | undefined, path: string): FieldError[] {
+/** Validates the target of a Resource or ContainerResource metric. */
+function validateResourceTarget(target: V2MetricTarget | undefined, path: string): FieldError[] {
   const errors = validateTarget(target, `${path}.target`);
   const { averageUtilization, averageValue } = target ?? {};
   if (averageUtilization === undefined && averageValue === undefined) {
@@ -147,7 +147,7 @@ function positive(quantity: string, path: string): FieldError[] {
   return parseQuantity(quantity).nanos > 0n ? [] : [invalid(path, quantity, "must be positive")];
 }
 
-/** The check on an apiVersion: none, that it can be parsed, or that it has a group. */
+/** How strictly to check an apiVersion: not at all, that it parses, or that it also has a group. */
 export type VersionCheck = "none" | "readable" | "grouped";
 
 export type Reference = Partial<V2CrossVersionObjectReference> | undefined;
@@ -159,12 +159,12 @@ export function validateReference(given: Reference, path: string, check: Version
   return problem === null ? errors : [...errors, invalid(`${path}.apiVersion`, apiVersion, problem)];
 }
 
-/** A required name that will be part of a path. */
+/** Validates a required name that is used as a URL path segment. */
 function segmentAt(value: string | undefined, path: string, missing = ""): FieldError[] {
   return unset(value) ? [required(path, missing)] : each(pathSegmentName(value), path, value);
 }
 
-/** Null: none. */
+/** Returns the error message for an invalid apiVersion, or null. */
 function versionProblem(apiVersion: string, check: VersionCheck): string | null {
   if (check === "none") return null;
   const slashes = apiVersion.split("/").length - 1;

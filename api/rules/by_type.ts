@@ -10,7 +10,7 @@ import { TypeWalk } from "./type_walk.ts";
 const core = "io.k8s.api.core.v1";
 const meta = "io.k8s.apimachinery.pkg.apis.meta.v1";
 
-/** The codec has seen to it that each value is of its type. */
+/** Validates a value whose type the codec has already checked. */
 type Check = (value: unknown, path: string) => FieldError[];
 
 const checks: ReadonlyMap<string, Check> = new Map<string, Check>([
@@ -19,16 +19,16 @@ const checks: ReadonlyMap<string, Check> = new Map<string, Check>([
   [`${core}.Affinity`, (value, path) => validateAffinity(value as Affinity, path)],
 ]);
 
-/** For a whole list of the type. */
+/** Checks that apply to a whole list of the given type. */
 const listChecks: ReadonlyMap<string, Check> = new Map<string, Check>([
   [`${core}.Toleration`, (value, path) => validateTolerations(value as Toleration[], path)],
   [`${meta}.Condition`, (value, path) => validateConditions(value as Condition[], path)],
 ]);
 
 const walk = new TypeWalk(checks.keys(), listChecks.keys(), [
-  // A pod's own rules reach all of its selectors, and pods are the hot path.
+  // Skipped because pod validation already covers its selectors, and pods are the hot path.
   `${core}.PodSpec`,
-  // Kubernetes takes anything in these, so manifests and controllers that work there may depend on it.
+  // Skipped because upstream does not validate these, and existing manifests and controllers may rely on that.
   "io.k8s.api.autoscaling.v2.MetricIdentifier",
   `${core}.ServiceStatus`,
   "io.k8s.api.networking.v1.ServiceCIDRStatus",

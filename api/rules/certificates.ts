@@ -16,7 +16,7 @@ import type { RuleContext, Rules } from "./types.ts";
 const legacyUnknownSigner = "kubernetes.io/legacy-unknown";
 const secondsMin = 600;
 const domainMax = 253;
-/** A namespaced object's `NAMESPACE.NAME`: 63 + 1 + 253. */
+/** The maximum length of a signer name's path, `NAMESPACE.NAME`: 63 + 1 + 253. */
 const pathMax = 317;
 
 const certificateUsages: readonly string[] = [
@@ -45,11 +45,11 @@ const certificateUsages: readonly string[] = [
   "timestamping",
 ];
 
-/** Conditions that are verdicts: who may set them differs, and nobody takes one back. */
+/** Conditions that only the approval subresource may add, and that can never be removed. */
 const verdicts: readonly string[] = ["Approved", "Denied"];
-const lasting: readonly string[] = [...verdicts, "Failed"];
+const permanentConditions: readonly string[] = [...verdicts, "Failed"];
 
-/** @param base what follows from the schema alone */
+/** @param base the rules derived from the schema */
 export function signingRequestRules(base: Rules): Rules<CertificateSigningRequest> {
   return {
     ...base,
@@ -114,7 +114,7 @@ export function checkRequestSpec({ spec }: CertificateSigningRequest): FieldErro
   return errors;
 }
 
-/** `example.com/signer-name`. */
+/** Validates a signer name such as `example.com/signer-name`. */
 export function checkSignerName(name: string, path: string): FieldError[] {
   const segments = name.split("/");
   const [domain = "", rest = ""] = segments;
@@ -143,7 +143,7 @@ export function checkSignerName(name: string, path: string): FieldError[] {
 }
 
 interface MaySet {
-  /** Approved and Denied. */
+  /** Whether the Approved and Denied conditions may be added. */
   readonly verdicts: boolean;
   readonly certificate: boolean;
 }
@@ -153,7 +153,7 @@ function checkStatus(next: CertificateSigningRequest, old: CertificateSigningReq
   const conditions = next.status?.conditions ?? [];
   errors.push(...checkConditions(conditions));
   const before = old.status?.conditions ?? [];
-  for (const type of lasting) {
+  for (const type of permanentConditions) {
     const was = before.filter((it) => it.type === type);
     const is = conditions.filter((it) => it.type === type);
     const refuse = (verb: string) =>
@@ -190,7 +190,7 @@ function checkConditions(conditions: readonly CertificateSigningRequestCondition
   for (const [index, { type = "", status = "" }] of conditions.entries()) {
     const path = `status.conditions[${index}]`;
     if (type === "") errors.push(required(`${path}.type`));
-    const allowed = lasting.includes(type) ? ["True"] : ["False", "True", "Unknown"];
+    const allowed = permanentConditions.includes(type) ? ["True"] : ["False", "True", "Unknown"];
     if (status === "") errors.push(required(`${path}.status`));
     else if (!allowed.includes(status)) errors.push(notSupported(`${path}.status`, status, allowed));
     const rival = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : "";

@@ -1,4 +1,4 @@
-/** PersistentVolumeClaims, by themselves and as templates. */
+/** Defaults and validation for PersistentVolumeClaims and claim templates. */
 import { internalDiff } from "../internal_form.ts";
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec, TypedObjectReference } from "../gen/types.ts";
@@ -19,13 +19,13 @@ export function defaultClaimSpec(spec: PersistentVolumeClaimSpec): void {
   roundToMilli(spec.resources?.limits);
 }
 
-/** Users write either field, and provisioners read either. @param old of an update */
+/** Keeps `dataSource` and `dataSourceRef` in sync, since clients use either. @param old the old spec on an update */
 export function normalizeDataSources(spec: PersistentVolumeClaimSpec, old?: PersistentVolumeClaimSpec): void {
   // The gate CrossNamespaceVolumeDataSource is off.
   if (!unset(spec.dataSourceRef?.namespace) && old?.dataSourceRef === undefined) delete spec.dataSourceRef;
   const { apiGroup = "", kind } = spec.dataSource ?? {};
   const isKnown = ["/PersistentVolumeClaim", "snapshot.storage.k8s.io/VolumeSnapshot"].includes(`${apiGroup}/${kind}`);
-  // The older field has always ignored other kinds of source.
+  // `dataSource` silently ignores unsupported kinds, for backward compatibility.
   if (!isKnown && spec.dataSourceRef === undefined && old?.dataSource === undefined) delete spec.dataSource;
   if (spec.dataSource !== undefined) spec.dataSourceRef ??= { ...spec.dataSource };
   else if (spec.dataSourceRef !== undefined && unset(spec.dataSourceRef.namespace)) {
@@ -97,7 +97,7 @@ export function validateClaimUpdate(next: PersistentVolumeClaim, old: Persistent
   const [now = {}, before = {}] = [next.spec, structuredClone(old.spec)];
   normalizeDataSources(before, before);
   const [annotation, oldAnnotation] = [next, old].map(({ metadata }) => metadata?.annotations?.[classAnnotation]);
-  // A claim that said nothing of a class gets the default one later, or moves it from the annotation to the field.
+  // A claim without a class may later get the default one, or move its class from the annotation to the field.
   const gainsClass = before.storageClassName === undefined && now.storageClassName !== undefined &&
     (oldAnnotation ?? now.storageClassName) === now.storageClassName;
   const isBound = old.status?.phase === "Bound";
@@ -139,7 +139,7 @@ export function validateClaimUpdate(next: PersistentVolumeClaim, old: Persistent
   return [...errors, ...validateClaimSize(next, old)];
 }
 
-/** A request may be taken back in part after an expansion failed, but no volume shrinks. */
+/** The request may be lowered after a failed expansion, but must stay above the current capacity. */
 function validateClaimSize(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const { nanos } = requestedStorage(next);
   const present = parseQuantity(old.status?.capacity?.["storage"] ?? "0");

@@ -1,6 +1,6 @@
 import { CelError, isList, type Value } from "../values.ts";
 
-/** Readers of arguments: what they do not take has no overload. */
+/** Throws the error that the argument readers below raise for a value of the wrong type. */
 export function noOverload(): never {
   throw new CelError("no such overload");
 }
@@ -20,7 +20,7 @@ export function listAt(args: readonly Value[], index: number): readonly Value[] 
   return isList(value) ? value : noOverload();
 }
 
-/** A list of texts. */
+/** Returns the argument at `index` as a list of strings. */
 export function textsAt(args: readonly Value[], index: number): string[] {
   return listAt(args, index).map((item) => typeof item === "string" ? item : noOverload());
 }

@@ -14,7 +14,7 @@ const narrow = (field: "subresource" | "namespace" | "name") => (args: readonly 
   return new AuthorizerValue({ kind: "resource", ask, of: { ...of, [field]: textAt(args, 1) } });
 };
 
-/** Questions to the authorizer, about whoever sent the request. @see apiserver pkg/cel/library/authz.go */
+/** The CEL `authorizer` library, which checks the requester's permissions. @see apiserver pkg/cel/library/authz.go */
 export const authorizerFunctions: Functions = {
   "_.path": (args) => {
     const { ask } = question(args, "authorizer");
@@ -33,7 +33,7 @@ export const authorizerFunctions: Functions = {
       ask: (verb, about, other) => ask(verb, about, other ?? account),
     });
   },
-  // The question stays one about all objects, which no authorizer allows more readily.
+  // Selectors are ignored: checking access to all objects is never more permissive.
   "_.fieldSelector": (args) => new AuthorizerValue(question(args, "resource")),
   "_.labelSelector": (args) => new AuthorizerValue(question(args, "resource")),
   "_.resource": (args) => {
@@ -45,7 +45,7 @@ export const authorizerFunctions: Functions = {
   "_.namespace": narrow("namespace"),
   "_.name": narrow("name"),
   "_.check": (args, budget) => {
-    // As dear as upstream makes it: a decision may look at every role.
+    // This is upstream's cost. It is high because a check may scan every role.
     budget.spend(350_000);
     const [value] = args;
     const it = value instanceof AuthorizerValue ? value.question : noOverload();
@@ -55,7 +55,7 @@ export const authorizerFunctions: Functions = {
   },
   "_.allowed": (args) => question(args, "decision").allowed,
   "_.reason": (args) => question(args, "decision").reason,
-  // A decision from the watch cache cannot fail.
+  // Authorization reads only the watch cache, so it never fails.
   "_.errored": (args) => question(args, "decision") === undefined,
   "_.error": (args) => question(args, "decision") === undefined ? "error" : "",
 };

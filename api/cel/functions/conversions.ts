@@ -23,7 +23,7 @@ import type { Functions } from "./types.ts";
 
 const second = 1_000_000_000n;
 
-/** Go's duration text, `1h2m3.5s`. Undefined when it is none. */
+/** Parses a Go duration such as `1h2m3.5s`. Returns undefined if it is invalid. */
 export function parseDuration(text: string): Duration | undefined {
   const nanos = goDurationNanos(text);
   return nanos === undefined ? undefined : new Duration(nanos);
@@ -61,7 +61,7 @@ function double(value: Value | undefined): number {
   return typeof value === "string" ? parsed<number>(undefined, "double") : noOverload();
 }
 
-/** The text of a value, as `string()` and `%s` give it. */
+/** Converts a value to text, as `string()` and `%s` do. */
 export function textOf(value: Value | undefined): string {
   if (value === undefined) return noOverload();
   if (typeof value === "string") return value;
@@ -80,7 +80,7 @@ export function textOf(value: Value | undefined): string {
   return noOverload();
 }
 
-/** RFC 3339, with as many digits of a second as it has. */
+/** Formats a timestamp as RFC 3339, without trailing zeros in the fractional seconds. */
 function timestampText({ nanos }: Timestamp): string {
   const fraction = (nanos % second + second) % second;
   const digits = `.${String(fraction).padStart(9, "0")}`.replace(/\.?0*$/, "");
@@ -88,7 +88,7 @@ function timestampText({ nanos }: Timestamp): string {
 }
 
 function fromSeconds(seconds: bigint): Timestamp {
-  // The years 1 to 9999.
+  // CEL timestamps are limited to the years 1 to 9999.
   if (seconds < -62_135_596_800n || seconds > 253_402_300_799n) throw new CelError("timestamp overflow");
   return new Timestamp(seconds * second);
 }

@@ -7,7 +7,7 @@ import type { Functions } from "./types.ts";
 
 type Check = FormatValue["problems"];
 
-/** A prefix may end in a dash, since more will follow. */
+/** Adapts a name check to name prefixes, which may end in a dash. */
 function prefixOf(check: Check): Check {
   return (text) => check(text.replace(/.-$/, "a"));
 }
@@ -34,7 +34,7 @@ const checks: Readonly<Record<string, Check>> = {
 const named = new Map(Object.entries(checks).map(([name, check]) => [name, new FormatValue(check)]));
 export const formatNames: readonly string[] = [...named.keys()];
 
-/** `format.dns1123Label().validate(text)`: none, or what is wrong. @see apiserver pkg/cel/library Format */
+/** The `format` library. `validate(text)` returns an optional list of errors. @see apiserver pkg/cel/library Format */
 export const formats: Functions = {
   ...Object.fromEntries([...named].map(([name, format]) => [`format.${name}`, () => format])),
   "format.named": (args) => new Optional(named.get(textAt(args, 0))),

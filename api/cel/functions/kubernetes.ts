@@ -66,7 +66,7 @@ function cidr(value: Value | undefined): CidrValue {
 const url = (args: readonly Value[]) => instanceAt(args, 0, UrlValue);
 const isRelative = (it: UrlValue) => it.text.startsWith("/");
 
-/** Kubernetes's library. @see apiserver pkg/cel/library */
+/** Kubernetes's CEL functions for quantities, URLs, IPs and CIDRs. @see apiserver pkg/cel/library */
 export const kubernetes: Functions = {
   "jsonpatch.escapeKey": (args) => textAt(args, 0).replaceAll("~", "~0").replaceAll("/", "~1"),
   "quantity": (args) => {

@@ -51,12 +51,12 @@ function numbers(args: readonly Value[]): readonly Value[] {
   return args.length === 1 && isList(args[0]) ? args[0] : args;
 }
 
-/** Work that grows with the product of two lists is paid for in full. */
-function square(args: readonly Value[]): number {
+/** Returns the cost of a quadratic operation: the product of the two lists' lengths. */
+function quadraticCost(args: readonly Value[]): number {
   return listAt(args, 0).length * listAt(args, args.length - 1).length;
 }
 
-/** Lists, maps and sets: cel-go's extensions and Kubernetes's. */
+/** List, map and set functions from the cel-go and Kubernetes extension libraries. */
 export const lists: Functions = {
   "size": (args) => size(args[0]),
   "_.size": (args) => size(args[0]),
@@ -67,7 +67,7 @@ export const lists: Functions = {
   "_.sort": (args) => sorted(listAt(args, 0)),
   "_.reverse": (args) => typeof args[0] === "string" ? [...args[0]].reverse().join("") : [...listAt(args, 0)].reverse(),
   "_.distinct": (args, budget) => {
-    budget.spend(square(args));
+    budget.spend(quadraticCost(args));
     return distinct(listAt(args, 0));
   },
   "_.slice": (args) => {
@@ -87,15 +87,15 @@ export const lists: Functions = {
   },
   "_.flatten": (args) => flatten(listAt(args, 0), args.length > 1 ? Math.min(intAt(args, 1), 32) : 1),
   "sets.contains": (args, budget) => {
-    budget.spend(square(args));
+    budget.spend(quadraticCost(args));
     return containsAll(listAt(args, 0), listAt(args, 1));
   },
   "sets.equivalent": (args, budget) => {
-    budget.spend(square(args));
+    budget.spend(quadraticCost(args));
     return containsAll(listAt(args, 0), listAt(args, 1)) && containsAll(listAt(args, 1), listAt(args, 0));
   },
   "sets.intersects": (args, budget) => {
-    budget.spend(square(args));
+    budget.spend(quadraticCost(args));
     return listAt(args, 0).some((item) => listAt(args, 1).some((other) => equals(item, other)));
   },
   "math.greatest": (args) => extreme(numbers(args), 1, "math.greatest"),

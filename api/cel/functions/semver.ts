@@ -5,7 +5,7 @@ import type { Functions } from "./types.ts";
 
 const numeral = /^(0|[1-9]\d{0,18})$/;
 
-/** Versions by semver.org 2.0.0. @see apiserver pkg/cel/library SemverLib */
+/** Semantic Versioning 2.0.0 functions. @see apiserver pkg/cel/library SemverLib */
 export const semver: Functions = {
   "semver": (args) => {
     const version = versionAt(args);
@@ -18,7 +18,7 @@ export const semver: Functions = {
   "_.patch": (args) => instanceAt(args, 0, SemverValue).parts[2] ?? 0n,
 };
 
-/** A second argument of true lets `v1.02` stand for 1.2.0. */
+/** Parses the version argument. If the second argument is true, `v1.02` is normalized to 1.2.0. */
 function versionAt(args: readonly Value[]): SemverValue | undefined {
   const lax = args[1] === true;
   const [, v, core = "", pre, build] =
@@ -38,6 +38,6 @@ export function compareSemvers({ parts: a }: SemverValue, { parts: b }: SemverVa
     if (typeof left !== typeof right) return typeof left === "bigint" ? -1 : 1;
     return left < right ? -1 : 1;
   }
-  // A release comes after its pre-releases; of those, the longer is the later.
+  // A release sorts after its pre-releases, and a longer pre-release sorts after its prefix.
   return Math.sign(Math.min(a.length, b.length) === 3 ? b.length - a.length : a.length - b.length);
 }

@@ -4,7 +4,7 @@ import { intAt, noOverload, textAt, textsAt } from "./arguments.ts";
 import { textOf } from "./conversions.ts";
 import type { Functions } from "./types.ts";
 
-/** Characters are code points, as in Go. */
+/** Splits text into code points, which is how CEL counts characters. */
 function points(text: string): string[] {
   return [...text];
 }
@@ -57,7 +57,7 @@ function ascii(text: string, change: (part: string) => string): string {
   return text.replace(/[A-Za-z]+/g, change);
 }
 
-/** `"%s is %d".format([...])`: the verbs s, d, f, e, b, o, x, X and %%. */
+/** Implements `"%s is %d".format([...])` with the verbs s, d, f, e, b, o, x, X and %%. */
 function format(args: readonly Value[]): string {
   const values = args[1];
   if (!Array.isArray(values)) return noOverload();

@@ -5,10 +5,10 @@ import { instanceAt, textAt } from "./arguments.ts";
 import type { CelFunction, Functions } from "./types.ts";
 
 const dayMs = 86_400_000;
-/** Looking a zone up takes as long as so many ordinary steps. */
+/** The cost of one time zone lookup, in evaluation steps. */
 const zoneCost = 1_000;
 
-/** A Date whose UTC fields are what a clock shows in the zone of the second argument: an IANA name, or `+05:30`. */
+/** Returns a Date whose UTC fields hold the local time in the zone `args[1]` (an IANA name or `+05:30`). */
 function wallClock(args: readonly Value[], budget: Budget): Date {
   const unixMs = Number(instanceAt(args, 0, Timestamp).nanos / 1_000_000n);
   const zone = args.length > 1 ? textAt(args, 1) : "";
@@ -25,7 +25,7 @@ function wallClock(args: readonly Value[], budget: Budget): Date {
   }
 }
 
-/** @param unit in nanoseconds, where a duration has the part too: as a whole number of them */
+/** Builds a timestamp accessor. @param unit if set, durations are accepted too and divided by this many nanoseconds */
 function part(ofDate: (at: Date) => number, unit?: bigint): CelFunction {
   return (args, budget) => {
     if (unit !== undefined && args[0] instanceof Duration) return args[0].nanos / unit;
@@ -35,7 +35,7 @@ function part(ofDate: (at: Date) => number, unit?: bigint): CelFunction {
   };
 }
 
-/** The parts of timestamps and durations. */
+/** Accessor methods for timestamps and durations. */
 export const times: Functions = {
   "_.getFullYear": part((at) => at.getUTCFullYear()),
   "_.getMonth": part((at) => at.getUTCMonth()),
