@@ -16,12 +16,12 @@ import { isLongRunning, isReadOnly } from "./exchange.ts";
 import { respondBytes } from "./respond.ts";
 
 /**
- * `POST /apis/sauropod.dev/v1/batch`: many small writes for the price of one HTTP exchange, for schedulers (binds,
- * Events) and simulated nodes (statuses, heartbeats). Every request in it goes through the whole chain by itself, with the
- * caller's identity: authentication, authorization, audit, admission, in-flight bound. Nothing is promised of all of
- * them together: they run side by side, their store transactions leave in the same turn, and each has its own answer.
- * @param handle the chain that a request of its own would go through
- * @param exchangeOf an exchange for a request that has not been through any filter
+ * Handles `POST /apis/sauropod.dev/v1/batch`, which carries many small writes in one HTTP request, for schedulers
+ * (bindings, Events) and simulated nodes (statuses, heartbeats). Each write passes separately through authentication,
+ * authorization, audit, admission and the in-flight limit, as the caller. A batch is not atomic: the writes run
+ * concurrently, send their transactions in one event loop turn, and get separate responses.
+ * @param handle the handler chain for a standalone request
+ * @param exchangeOf creates the exchange for a request that has not passed any filter
  */
 export function handleBatch(
   handle: Handler,

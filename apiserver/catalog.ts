@@ -4,29 +4,26 @@ import type { Json } from "../api/json_value.ts";
 import type { Strategy } from "./registry/strategy.ts";
 import { bindings, componentStatuses } from "./unstored_resources.ts";
 
-/** A resource that came while the server ran, with what the built-in tables say of the others. */
+/** A resource registered at runtime by a CRD, with the metadata that built-in kinds have in static tables. */
 export interface DynamicResource {
   readonly info: ResourceInfo;
   readonly strategy: Strategy;
-  /** Builds the complete OpenAPI v3 schema of the resource's objects, anew for each caller. */
+  /** Builds a fresh copy of the resource's complete OpenAPI v3 schema. */
   readonly openApi: () => Json;
-  /** Another one when the schema changes, and the same on every server. */
+  /** Returns a hash of the schema that is identical on every server. */
   readonly openApiHash: () => string;
 }
 
-/** The path of a resource: what a request names. */
+/** Returns the lookup key `group/version/resource`. */
 export function resourceName(group: string, version: string, resource: string): string {
   return `${group}/${version}/${resource}`;
 }
 
-/**
- * The resources that are served now: the built-in kinds, and those that CRDs add and remove while the server runs.
- * Everything that is derived from it is cached under its `generation`.
- */
+/** The currently served resources, both built-in and custom. Derived data is cached per `generation`. */
 export class Catalog {
   /** The built-in resources that are stored. */
   readonly stored: readonly ResourceInfo[];
-  /** The same, and those that are answered without storage. */
+  /** All built-in resources, including virtual ones that have no storage. */
   readonly builtin: readonly ResourceInfo[];
   readonly #builtinByName: ReadonlyMap<string, ResourceInfo>;
   readonly #builtinVersions: ReadonlySet<string>;
@@ -36,7 +33,7 @@ export class Catalog {
   #dynamicVersions: ReadonlySet<string> = new Set();
   #remotes: ReadonlyMap<string, RemoteVersion> = new Map();
   readonly #listeners = new Set<() => void>();
-  /** Also of what is served no more: requests on it may be under way. */
+  /** Also covers removed resources, because requests for them may still be in flight. */
   readonly #strategies = new WeakMap<ResourceInfo, Strategy>();
   #generation = 0;
 
@@ -47,7 +44,7 @@ export class Catalog {
     this.#builtinVersions = new Set(this.builtin.map((info) => `${info.group}/${info.version}`));
   }
 
-  /** Counts the changes. */
+  /** A counter that increases whenever the served resources change. */
   get generation(): number {
     return this.#generation;
   }
@@ -76,33 +73,33 @@ export class Catalog {
     this.#generation++;
   }
 
-  /** Whether this server serves something of a group version itself. */
+  /** Returns whether this server itself serves any resource of the group version. */
   hasLocal(group: string, version: string): boolean {
     return this.#builtinVersions.has(`${group}/${version}`) || this.isDynamic(group, version);
   }
 
-  /** Calls `listener` whenever definitions have changed what is served. @returns ends it */
+  /** Calls `listener` whenever the custom resources are replaced. Returns an unsubscribe function. */
   onReplace(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** @param type as in ResourceInfo; undefined for built-in types */
+  /** Looks up a custom resource by `ResourceInfo.type`. Returns undefined for built-in types. */
   dynamic(type: string): DynamicResource | undefined {
     return this.#byType.get(type);
   }
 
-  /** Undefined for built-in resources. */
+  /** Returns a custom resource's strategy, or undefined for a built-in resource. */
   strategy(info: ResourceInfo): Strategy | undefined {
     return this.#strategies.get(info);
   }
 
-  /** Whether a group version has resources that may go or change. */
+  /** Returns whether the group version has resources that come from CRDs. */
   isDynamic(group: string, version: string): boolean {
     return this.#dynamicVersions.has(`${group}/${version}`);
   }
 
-  /** @param all in discovery order: the preferred version of each group first */
+  /** Replaces all custom resources. `all` must be in discovery order, with preferred versions first. */
   replace(all: readonly DynamicResource[]): void {
     this.#dynamic = new Map(
       all.map((it) => [resourceName(it.info.group, it.info.version, it.info.resource), it]),

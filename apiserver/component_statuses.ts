@@ -24,7 +24,7 @@ const printer: Printer = {
   },
 };
 
-/** `kubectl get componentstatuses`. Upstream probes fixed ports of its own machine; here a current leader counts. */
+/** Serves `kubectl get componentstatuses`. Health comes from leader Leases, where upstream probes local ports. */
 export function handleComponentStatuses(needs: Needs, exchange: Exchange, request: ResourceRequest): Response {
   exchange.warnings.push("v1 ComponentStatus is deprecated in v1.19+");
   if (request.verb === "watch") throw methodNotAllowed(request.info, "watch");
@@ -58,7 +58,7 @@ function statusOf(name: string, problem: string): Json {
   return { metadata: { name }, conditions: [condition] };
 }
 
-/** "" while the component's Lease is held. */
+/** Returns an error message if the component has no current leader, or else "". */
 function leaderProblem(needs: Needs, lease: string): string {
   const spec = record(dig(needs.strategy(leases).cache.get("kube-system", lease)?.parsed, "spec"));
   const until = Date.parse(text(spec["renewTime"])) + whole(spec["leaseDurationSeconds"]) * 1000;

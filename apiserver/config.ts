@@ -23,21 +23,21 @@ import type { StaticToken } from "./authn/static_tokens.ts";
 import type { TokenWebhook } from "./authn/webhook.ts";
 import type { ServiceAccountKeys } from "./authn/service_account_tokens.ts";
 
-/** Timings, milliseconds unless named otherwise; what is absent is upstream's. */
+/** Timing options, in milliseconds unless named otherwise. Omitted ones use upstream's defaults. */
 export interface ServerTimers {
   /** How often idle watches that asked for it get a bookmark. Default 60,000. */
   readonly bookmarkMs?: number;
   /** How long an Event is kept. Default: an hour. */
   readonly eventTtlMs?: number | undefined;
-  /** Changes within this time of a watch's last write leave together. 0: each turn's by themselves. Default `limits`. */
+  /** The window in which a watch's events are batched; 0 flushes every event loop turn. Default in `limits`. */
   readonly watchFlushMs?: number;
-  /** Watches without timeoutSeconds end after this long, plus up to as much again. Default 1,800,000. */
+  /** A watch without timeoutSeconds ends after one to two times this duration. Default 1,800,000. */
   readonly watchTimeoutMs?: number;
-  /** How often this server says that it lives; after 1.5 of these without, it leaves the `kubernetes` Service. Default 10,000. */
+  /** How often this server renews its `kubernetes` endpoint, which expires after 1.5 periods. Default 10,000. */
   readonly endpointReconcileMs?: number;
-  /** How long /readyz says no before anything else ends (--shutdown-delay-duration). Default 0. */
+  /** How long /readyz fails before shutdown proceeds (--shutdown-delay-duration). Default 0. */
   readonly shutdownDelayMs?: number;
-  /** tolerationSeconds that pods get for a node that is not ready or unreachable; upstream gives 300. Absent: they get none. */
+  /** The default toleration for not-ready and unreachable nodes (300 upstream). If omitted, none is added. */
   readonly podTolerationSeconds?: number;
 }
 
@@ -48,18 +48,18 @@ export interface ServerConfig {
   /** This apiserver's name, unique in the cluster. */
   readonly name: string;
   readonly serviceAccount: ServiceAccountKeys;
-  /** Where ClusterIPs come from, e.g. `10.96.0.0/16`. */
+  /** The CIDR from which ClusterIPs are allocated, e.g. `10.96.0.0/16`. */
   readonly serviceCidr: string;
-  /** Where simulated pods have their addresses. On a real network those are somebody else's: none is ever dialled. */
+  /** The CIDR of simulated pods. It is never dialed, because real hosts may own those addresses. */
   readonly simulatedCidr?: string;
-  /** Endpoint addresses in 127/8 are valid: on a network that consists of loopback addresses. */
+  /** Accepts endpoint addresses in 127.0.0.0/8, for clusters that run on loopback. */
   readonly allowLoopbackEndpoints: boolean;
-  /** Where the `kubernetes` Service sends its clients. */
+  /** The address that this server publishes as an endpoint of the `kubernetes` Service. */
   readonly advertise: { readonly address: string; readonly port: number };
   readonly timers: ServerTimers;
   /** The rules for encryption at rest, which need `ciphers`. If absent, nothing is encrypted. */
   readonly encryption?: readonly EncryptionRule[];
-  /** The authenticators beside certificates, ServiceAccount tokens and bootstrap tokens. */
+  /** Authenticators in addition to certificates, ServiceAccount tokens and bootstrap tokens. */
   readonly authentication?: {
     readonly jwt?: readonly JwtIssuer[];
     readonly webhook?: TokenWebhook;
@@ -68,30 +68,27 @@ export interface ServerConfig {
   };
   /** `--authorization-mode=AlwaysAllow`. Default: the Node authorizer and RBAC decide. */
   readonly allowsEverything?: boolean;
-  /** Whether the cluster is a federation's hub, which guards the members' credentials and checks who writes its policies. */
+  /** Whether the cluster is a federation hub, which restricts access to member credentials and policies. */
   readonly isHub?: boolean;
-  /** The admission plug-ins to switch on or off beside the default, by upstream's names. */
+  /** Admission plug-ins to enable or disable relative to the defaults, by their upstream names. */
   readonly admissionPlugins?: { readonly enable?: readonly string[]; readonly disable?: readonly string[] };
-  /** Requests under way at once that only read, resp. may write: together the seats that priority levels share. */
+  /** The limits on concurrent requests. Their sum is the number of seats that priority levels share. */
   readonly maxInFlight?: { readonly readOnly: number; readonly mutating: number };
-  /** Absent: nothing is audited. Whoever opened the log closes it. */
+  /** Enables auditing. The caller is responsible for closing the log. */
   readonly audit?: { readonly policy: AuditPolicy; readonly log: AuditLog };
-  /**
-   * The number of requests in a million that begin a trace if they bring no decision of their own
-   * (TracingConfiguration's samplingRatePerMillion). Default 0.
-   */
+  /** The sampling rate for requests without a trusted `traceparent` (samplingRatePerMillion). Default 0. */
   readonly traceSamplingPerMillion?: number;
-  /** This server's identity towards extension apiservers. If absent, none is called. */
+  /** This server's identity for calls to extension apiservers. If omitted, aggregation is unavailable. */
   readonly frontProxy?: FrontProxy;
-  /** Asks the schedulers about the pod `namespace/name`. Returns null if they know no such pod. */
+  /** Fetches the schedulers' explanation for the pod `namespace/name`, or null if the pod is unknown. */
   readonly askWhy?: (pod: string) => Promise<object | null>;
-  /** Where `kubectl explain` gets its descriptions from; absent: there are none. */
+  /** The source of field descriptions for `kubectl explain`. If omitted, schemas have none. */
   readonly declarationOf?: DeclarationOf;
 }
 
-/** The certificates by which extension apiservers trust this server, and it trusts front proxies, in PEM. */
+/** The PEM certificates for request header authentication, both outgoing and incoming. */
 export interface FrontProxy {
-  /** The client certificate that this server shows; its common name is `front-proxy-client`. */
+  /** The client certificate that this server presents, with the common name `front-proxy-client`. */
   readonly cert: string;
   readonly key: string;
   /** The CA that signed `cert`. */
@@ -114,23 +111,23 @@ export interface ApiServerConfig extends ServerConfig {
 
 export interface ServerDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly store: Store;
-  /** Reaches kubelets; absent: log, exec and attach answer 503. */
+  /** The client for kubelets. If omitted, log, exec and attach return 503. */
   readonly kubelets?: HttpClient;
-  /** Reaches pods, for `/proxy`, as nobody in particular; absent: 503. */
+  /** The client for the `/proxy` subresource, without credentials. If omitted, proxying returns 503. */
   readonly backends?: HttpClient;
-  /** Reaches webhooks; absent: calling one fails. */
+  /** The client for webhooks. If omitted, webhook calls fail. */
   readonly postHttps?: PostHttps;
-  /** Reaches extension apiservers; absent: none is available. */
+  /** The client for extension apiservers. If omitted, they are unavailable. */
   readonly callHttps?: CallHttps;
-  /** Asks extension apiservers for other protocols; absent: such requests are refused. */
+  /** The client for upgrade requests to extension apiservers. If omitted, those are rejected. */
   readonly upgradeHttps?: UpgradeHttps;
-  /** Reads certificate requests; absent: they are stored unread. */
+  /** Parses certificate requests. If omitted, they are stored without verification. */
   readonly certificates?: Certificates;
-  /** Needed where issuers of tokens are configured. */
+  /** Required if JWT issuers are configured. */
   readonly dialHttps?: DialHttps;
-  /** Needed where encryption at rest is configured. */
+  /** Required if encryption at rest is configured. */
   readonly ciphers?: Ciphers;
-  /** Takes requests' spans; absent: nothing is traced. */
+  /** Receives request spans. If omitted, tracing is disabled. */
   readonly tracer?: Tracer;
   /** The last filter of the chain, for authorized requests. Tests inject faults with it. */
   readonly filter?: Filter | undefined;

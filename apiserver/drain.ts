@@ -3,10 +3,7 @@ import type { Timers } from "../platform/mod.ts";
 import { limits } from "./limits.ts";
 import { respondError } from "./respond.ts";
 
-/**
- * Counts the requests under way, so that a server can end when they have: until their response begins, which for a watch
- * is when it starts.
- */
+/** Counts in-flight requests for graceful shutdown. A request is counted until its response starts. */
 export class Drain {
   #reading = 0;
   #writing = 0;
@@ -21,7 +18,7 @@ export class Drain {
     return this.#writing;
   }
 
-  /** Answers with what `handle` does; once draining, with 429, which clients take elsewhere. @param exempt served to the end */
+  /** Runs `handle`. While draining, responds with 429 unless `exempt`, so that clients try another server. */
   run(readOnly: boolean, exempt: boolean, handle: () => Promise<Response>): Promise<Response> {
     if (this.#draining && !exempt) return Promise.resolve(shuttingDown());
     if (readOnly) this.#reading++;
@@ -36,7 +33,7 @@ export class Drain {
     return response;
   }
 
-  /** Takes no more requests. Resolves when none is under way, at the latest after {@linkcode limits.drainMs}. */
+  /** Rejects new requests, and resolves when none is in flight or after {@linkcode limits.drainMs}. */
   drain(timers: Timers): Promise<void> {
     this.#draining = true;
     if (this.#reading + this.#writing === 0) return Promise.resolve();

@@ -4,7 +4,7 @@ import type { AuditDecision } from "./audit/policy.ts";
 import type { User } from "./authn/user.ts";
 import type { RequestInfo } from "./request_info.ts";
 
-/** One request on its way through the chain. Filters fill in `user` and `body`; the rest is fixed at the start. */
+/** A request and its state in the filter chain. Filters set `user` and `body`. */
 export interface Exchange {
   readonly request: Request;
   readonly context: RequestContext;
@@ -12,23 +12,23 @@ export interface Exchange {
   readonly info: RequestInfo;
   readonly auditId: string;
   user: User;
-  /** Read once, bounded. Empty when there is none. */
+  /** The request body, or an empty array if there is none. */
   body: Uint8Array<ArrayBuffer>;
   /** Texts for Warning headers. */
   readonly warnings: string[];
   /** The request's audit record; absent if it is not audited. */
   audit?: AuditRecord;
-  /** The request's own span; absent: it is not traced. */
+  /** The request's span, if it is traced. */
   span?: Span;
-  /** The request's FlowSchema and priority level; "" for one that is not stored yet. */
+  /** The UIDs of the request's FlowSchema and priority level; "" for a default that is not stored yet. */
   flow?: { readonly schemaUid: string; readonly levelUid: string };
 }
 
 export type Handler = (exchange: Exchange) => Promise<Response>;
-/** A step of the chain: answers itself, or hands on to `next`. */
+/** A middleware that either responds itself or calls `next`. */
 export type Filter = (exchange: Exchange, next: Handler) => Promise<Response>;
 
-/** Upstream's list. */
+/** The subresources that upstream treats as long-running. */
 const longRunning: ReadonlySet<string> = new Set(["attach", "exec", "log", "portforward", "proxy"]);
 
 export function isLongRunning(info: RequestInfo): boolean {
@@ -42,7 +42,7 @@ export function isReadOnly(method: string): boolean {
   return method === "GET" || method === "HEAD" || method === "OPTIONS";
 }
 
-/** The audit facts of one request, filled in by the filters that it passes. */
+/** The audit data of one request, filled in by the filters. */
 export interface AuditRecord {
   readonly verdict: AuditDecision;
   /** Milliseconds since 1970. */

@@ -11,10 +11,7 @@ interface Sources {
   readonly caches: () => readonly ResourceCache[];
 }
 
-/**
- * Registers the gauges that are read only when /metrics is requested, and cost nothing until then. They have upstream's
- * names.
- */
+/** Registers gauges, under upstream's names, that are computed only when /metrics is scraped. */
 export function showGauges(metrics: Metrics, { parts, drain, caches }: Sources): void {
   const flow = (name: string, help: string) => metrics.gauge(`apiserver_flowcontrol_${name}`, help);
   const flowTotal = (name: string, help: string) => metrics.counterView(`apiserver_flowcontrol_${name}`, help);
@@ -32,7 +29,7 @@ export function showGauges(metrics: Metrics, { parts, drain, caches }: Sources):
     inFlight.set(drain.reading, { request_kind: "readOnly" });
     inFlight.set(drain.writing, { request_kind: "mutating" });
     longRunning.set(parts.counts.longRunning);
-    // Custom resources come and go with their definitions.
+    // Clear the series so that those of deleted CRDs disappear.
     objects.clear();
     for (const { resource: { info }, size } of caches()) {
       objects.set(size, { resource: info.group === "" ? info.resource : `${info.resource}.${info.group}` });

@@ -1,9 +1,9 @@
 import { pageNotFound, respondText as respondPlain } from "./respond.ts";
 
-/** Named conditions, each true when all is well. */
+/** The named checks of each health endpoint. A check returns true when healthy. */
 export type HealthChecks = Readonly<Record<"healthz" | "livez" | "readyz", Readonly<Record<string, () => boolean>>>>;
 
-/** /healthz, /livez and /readyz, each with `/NAME`, `?verbose` and `?exclude=NAME`, in upstream's words. */
+/** Serves /healthz, /livez and /readyz like upstream, including `/NAME`, `?verbose` and `?exclude=NAME`. */
 export function handleHealth(checks: HealthChecks, parts: readonly string[], query: URLSearchParams): Response {
   const kind = parts[0] as keyof HealthChecks;
   const all = checks[kind];
@@ -35,7 +35,7 @@ export function handleHealth(checks: HealthChecks, parts: readonly string[], que
   return respondText(200, query.has("verbose") ? `${lines.join("\n")}\n${kind} check passed\n` : "ok");
 }
 
-/** Nothing of it is a page, whatever a check's name looks like. */
+/** Responds with `nosniff`, because the text may echo a client-supplied check name. */
 function respondText(code: number, text: string): Response {
   const response = respondPlain(code, text);
   response.headers.set("x-content-type-options", "nosniff");

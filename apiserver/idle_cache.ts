@@ -1,32 +1,32 @@
 import type { Timer, Timers } from "../platform/mod.ts";
 
 export interface Lazy<T> {
-  /** Makes the value where it is not at hand. */
+  /** Returns the value, computing it if it is not cached. */
   get(): T;
-  /** Lets go of it now. */
+  /** Evicts the cached value. */
   drop(): void;
 }
 
 interface Entry {
-  /** Back to nothing. */
+  /** Clears the cached value. */
   readonly forget: () => void;
-  /** Since the last look. */
+  /** Whether the value was used since the last sweep. */
   asked: boolean;
 }
 
-/**
- * Values that are made when somebody asks, and let go of once nobody has asked for a while: what can always be made again
- * from what is kept anyway, and is far larger than that.
- */
+/** A cache for large values that can be recomputed. They are built on demand and evicted when idle. */
 export class IdleCache {
   readonly #timers: Timers;
   readonly #idleMs: number;
   readonly #max: number;
-  /** The one that was made first comes first. */
+  /** The entries that hold a value, oldest first. */
   readonly #live = new Set<Entry>();
   #timer: Timer | null = null;
 
-  /** @param idleMs a value goes between one and two times this after it was last asked for @param max values kept */
+  /**
+   * @param idleMs the sweep interval; a value is evicted one to two intervals after its last use
+   * @param max the maximum number of cached values
+   */
   constructor(timers: Timers, { idleMs, max }: { readonly idleMs: number; readonly max: number }) {
     this.#timers = timers;
     this.#idleMs = idleMs;
@@ -37,7 +37,7 @@ export class IdleCache {
     return this.#live.size;
   }
 
-  /** @param make is called again when its value has been let go of */
+  /** Returns a handle that calls `make` on first use and again after each eviction. */
   lazily<T extends object>(make: () => T): Lazy<T> {
     let value: T | null = null;
     const entry: Entry = { forget: () => value = null, asked: false };
@@ -47,7 +47,7 @@ export class IdleCache {
       const made = value = make();
       if (this.#live.size >= this.#max) this.#dropOne();
       this.#live.add(entry);
-      this.#timer ??= this.#timers.schedule(this.#idleMs, () => this.#look());
+      this.#timer ??= this.#timers.schedule(this.#idleMs, () => this.#sweep());
       return made;
     };
     return { get, drop: () => this.#drop(entry) };
@@ -59,15 +59,15 @@ export class IdleCache {
     for (const entry of this.#live) this.#drop(entry);
   }
 
-  #look(): void {
+  #sweep(): void {
     for (const entry of this.#live) {
       if (entry.asked) entry.asked = false;
       else this.#drop(entry);
     }
-    this.#timer = this.#live.size === 0 ? null : this.#timers.schedule(this.#idleMs, () => this.#look());
+    this.#timer = this.#live.size === 0 ? null : this.#timers.schedule(this.#idleMs, () => this.#sweep());
   }
 
-  /** The oldest of those that nobody has asked for since the last look, or else the oldest. */
+  /** Evicts the oldest entry not used since the last sweep, or else the oldest entry. */
   #dropOne(): void {
     let oldest: Entry | undefined;
     for (const entry of this.#live) {

@@ -1,170 +1,164 @@
-/** Every bound of this package, by name. Sizes in bytes, durations in milliseconds unless the name says otherwise. */
+/** The apiserver's limits. Sizes are in bytes and durations in milliseconds, unless named otherwise. */
 export const limits = {
   /** Largest request body; upstream's MaxRequestBodyBytes. */
   requestBodyBytes: 3 * 1024 * 1024,
-  /** How long a request's body may take to come; upstream's --request-timeout. */
+  /** The timeout for receiving a request body; upstream's --request-timeout. */
   requestBodyMs: 60_000,
-  /** Requests under way at once that only read, resp. that may write (long-running ones are not counted). */
+  /** The maximum concurrent read-only and mutating requests, excluding long-running ones. */
   readsInFlight: 400,
   mutationsInFlight: 200,
-  /** How long a server that stops waits for the requests that are under way. */
+  /** How long shutdown waits for in-flight requests. */
   drainMs: 10_000,
   /** How long a request may wait for a seat at its priority level. */
   queueWaitMs: 15_000,
-  /** Kinds of requests whose series are remembered. */
+  /** The maximum number of cached request metric series. */
   requestSeries: 4096,
-  /** Users whose FlowSchemas are remembered; beyond that all are looked up anew. */
+  /** The maximum number of users in the FlowSchema cache, which is cleared when full. */
   flowUsers: 4096,
-  /** Queues of a priority level, and of a flow's hand; a configuration that asks for more gets this many. */
+  /** Caps on a priority level's queue count and hand size. Larger configured values are clamped. */
   flowQueues: 4096,
   flowHandSize: 60,
-  /** Watches, followed logs, exec and attach sessions at once. */
+  /** The maximum concurrent watches, followed logs, and exec and attach sessions. */
   longRunning: 20_000,
   retryAfterSeconds: 1,
 
-  /** Changes kept in memory for one resource, for watches that resume. Older ones come from the store. */
+  /** Events buffered per resource for resuming watches. Older ones are read from the store. */
   ringEvents: 4096,
-  /** The same in bytes of their objects: definitions have hundreds of kilobytes each. */
+  /** The byte limit of that buffer, since a single CRD can take hundreds of kilobytes. */
   ringBytes: 16 * 1024 * 1024,
-  /** Changes older than so many bookmark periods leave a ring, down to so many: a cluster at rest must not fill it. */
+  /** Events older than this many bookmark periods are evicted, down to `ringEventsMin`, to save idle memory. */
   ringPeriods: 2,
   ringEventsMin: 100,
-  /** How far back of the store's revision a starting cache loads, so that its rings hold some history at once. */
+  /** A starting cache loads this many revisions in the past, so that its ring buffers have some history. */
   ringRevisions: 4096,
-  /** Bytes and changes waiting for one watcher's client; beyond either the watch is closed and the client resumes. */
+  /** Limits on unsent data per watcher. Exceeding either closes the watch, and the client resumes it. */
   watcherPendingBytes: 8 * 1024 * 1024,
   watcherPendingEvents: 16_384,
-  /** Changes within this time of the last write are written together. */
+  /** Events that arrive within this time of a watch's last flush are batched. */
   watchFlushMs: 2,
-  /** After a quiet time so many more writes go out at once: a pod's binding follows its creation within that time. */
+  /** Immediate flushes allowed in a burst after idling, e.g. for a pod's creation and then its binding. */
   watchFlushesSaved: 3,
-  /** That time is at least this for each watcher that wrote, so that writing takes half of a busy server's at most. */
+  /** The minimum flush interval per flushed watcher, which caps flushing at half of a busy server's time. */
   watchFlushMsAWrite: 0.05,
-  /** While no pause passes without a change it doubles, up to this, for who did not say how long it can wait. */
+  /** Under continuous events the interval doubles up to this, for clients that specified no delay. */
   watchFlushMsBusy: 8,
-  /** However many watchers wrote, they write again after this. */
+  /** The upper bound of the flush interval, regardless of the number of watchers. */
   watchFlushMsLoaded: 50,
-  /** The same for watches whose clients say that they can wait; ascending. */
+  /** The flush intervals available to clients that specify a tolerable delay, in ascending order. */
   watchGatherMs: [10, 25, 50, 100, 250, 500],
-  /** One chunk of a list or watch body. */
+  /** The chunk size of list and watch response bodies. */
   chunkBytes: 64 * 1024,
-  /** Longer answers are compressed for who takes gzip; upstream's defaultGzipThresholdBytes. */
+  /** Larger responses are gzipped if the client accepts it; upstream's defaultGzipThresholdBytes. */
   gzipBytes: 128 * 1024,
-  /** Lists larger than this are streamed rather than joined. */
+  /** Lists larger than this are streamed rather than concatenated in memory. */
   listJoinBytes: 2 * 1024 * 1024,
-  /** Newest changes of a resource whose encoded frames are kept for watchers yet to come. */
+  /** The number of recent events per resource whose encoded frames are cached for later watchers. */
   ringFrames: 64,
-  /** Accept headers whose reading is remembered. */
+  /** The maximum number of parsed Accept headers to cache. */
   knownAcceptHeaders: 32,
-  /** Watches served from the store's history at the same time (older than the ring). */
+  /** The maximum concurrent watches that start before the ring buffer and read from the store. */
   historicWatches: 256,
   /** Keys per page when a cache loads, or a list is read at an old revision. */
   rangePageKeys: 1000,
-  /** First and longest pause before the store watch is opened again. */
+  /** The backoff for reopening the store watch. */
   rewatch: { initialMs: 20, maxMs: 2000 },
   /** How long a request waits until the cache has reached a revision. */
   cacheWaitMs: 3000,
-  /** How often a waiting request asks the store watch for its progress. */
+  /** How often a waiting request asks the store watch for a progress notification. */
   progressPollMs: 50,
 
-  /** Attempts of a read-modify-write before the caller hears Conflict or ServerTimeout. */
+  /** Read-modify-write attempts before returning Conflict or ServerTimeout. */
   updateAttempts: 32,
-  /**
-   * Attempts to change an object that others change at the same time. Each one that fails means that another's write
-   * succeeded, so this is how many may be faster.
-   */
+  /** Update attempts on a contended object. Each failure means that a competing write succeeded. */
   contendedAttempts: 1000,
-  /** Objects of one collection that are deleted at once. */
+  /** The number of concurrent deletes in a deletecollection request. */
   collectionDeletes: 64,
-  /** How long one of them waits for the one before to be done. */
+  /** How long a write waits for the preceding write to the same object. */
   turnWaitMs: 1000,
-  /** How often a new pod looks for its namespace's default ServiceAccount, and the least pause between; upstream's. */
+  /** The lookup attempts and minimum retry delay for a missing default ServiceAccount, as in upstream. */
   defaultAccountLooks: 10,
   defaultAccountPauseMs: 100,
   /** Names tried for one generateName; upstream's maxNameGenerationCreateAttempts. */
   generateNameAttempts: 8,
-  /** Addresses or ports tried for one Service before 500. */
+  /** Attempts to allocate a Service's addresses or ports before returning 500. */
   allocationAttempts: 16,
-  /** How long one store call is tried again while there is no leader or no answer, and the pauses between. */
+  /** The total time and backoff for retrying a store call that finds no leader or gets no response. */
   storeRetryForMs: 10_000,
   storeRetry: { initialMs: 20, maxMs: 250 },
-  /** Longest label or field selector, and largest `limit`. */
+  /** The maximum length of a label or field selector, and the maximum `limit`. */
   selectorLength: 16 * 1024,
 
-  /** Existing pods that a namespace's new PodSecurity level is tried on. */
+  /** The maximum number of existing pods checked against a namespace's new PodSecurity level. */
   podSecurityPods: 3000,
-  /** How often an eviction tries again when pod or budget change under it. */
+  /** Eviction attempts when the pod or its disruption budget is modified concurrently. */
   evictionAttempts: 20,
-  /** Evictions under way that a disruption budget may know of before more are refused. */
+  /** The maximum pending evictions in a disruption budget's `disruptedPods`. */
   disruptedPods: 2000,
 
-  /** Default roles and bindings written in one transaction; the store takes 128 operations in one. */
+  /** Default roles and bindings written per transaction; the store allows 128 operations. */
   bootstrapBatch: 100,
-  /** The pause before a step of the start is repeated because the store did not respond. */
+  /** The delay before retrying a startup step when the store does not respond. */
   bootstrapRetryMs: 500,
-  /** How long a request waits for the roles of a server that is starting. */
+  /** How long a request waits for RBAC roles to load during startup. */
   policyWaitMs: 10_000,
-  /** Verified bearer tokens remembered. */
+  /** The size and TTL of the cache of verified bearer tokens. */
   tokenCacheEntries: 4096,
   tokenCacheMs: 10_000,
-  /** An issuer's keys are not fetched more often, and what it, or a webhook, may answer, and how long it may take. */
+  /** The minimum interval between JWKS fetches, and the size and time limits of issuer and webhook responses. */
   issuerKeysMs: 10_000,
   issuerAnswerBytes: 1024 * 1024,
   issuerAnswerMs: 10_000,
-  /** How long a token webhook's word counts (--authentication-token-webhook-cache-ttl). */
+  /** How long token webhook results are cached (--authentication-token-webhook-cache-ttl). */
   webhookTokenMs: 120_000,
-  /** Audit events, and their bytes, that wait for the disk; more are dropped and counted. */
+  /** Limits on buffered audit events. Excess events are dropped and counted. */
   auditEvents: 10_000,
   auditBytes: 16 * 1024 * 1024,
-  /** An audit log that has grown beyond this is put aside, in the place of the one before it (--audit-log-maxsize). */
+  /** The size at which the audit log is rotated, keeping one backup (--audit-log-maxsize). */
   auditFileBytes: 100 * 1024 * 1024,
-  /** Longest Audit-ID taken from a client. */
+  /** The maximum length of a client-supplied Audit-ID. */
   auditIdLength: 64,
   /** Bytes queued on one side of an exec or attach session before it is closed. */
   channelBufferedBytes: 16 * 1024 * 1024,
-  /** One read of an upgraded connection that is passed on. */
+  /** The read buffer size for proxying an upgraded connection. */
   spliceBytes: 64 * 1024,
-  /** One WebSocket message of a log or a translated exec. Some clients hang up above 64 KiB. */
+  /** The maximum WebSocket message size for logs and translated exec. Some clients disconnect above 64 KiB. */
   streamMessageBytes: 32 * 1024,
-  /** How long the kubelet may take to answer an upgrade or to start a log. */
+  /** The timeout for the kubelet's response to an upgrade or log request. */
   kubeletDialMs: 30_000,
   /** The cost limits of one CEL call, and of all calls for one object. They are upstream's runtime limits. */
   celCallBudget: 1_000_000,
   celObjectBudget: 10_000_000,
-  /** The estimated worst case of one rule of a definition, over all values it applies to, and of a whole schema. */
+  /** The limits on estimated worst-case cost for one CRD rule (over all its values) and for a whole schema. */
   celRuleEstimate: 10_000_000,
   celSchemaEstimate: 100_000_000,
-  /** Match conditions of one webhook or policy, together. */
+  /** The cost limit for all match conditions of one webhook or policy. */
   celMatchBudget: 1_000_000,
   /** The size limit of a webhook's response, and the limit on its warnings. */
   webhookAnswerBytes: 3 * 1024 * 1024,
   webhookWarnings: 16,
-  /** The total length of a response's warnings. Beyond it each is cut short, and the last ones are left out. */
+  /** If a response's warnings exceed this total length, each is truncated and the last ones are dropped. */
   warningsLength: 4096,
   truncatedWarningLength: 256,
-  /** How long an extension apiserver may take to answer an upgrade. */
+  /** The timeout for an extension apiserver's response to an upgrade request. */
   upgradeDialMs: 30_000,
-  /** How long an extension apiserver may take to answer a check, how often one is tried, and the pause between checks. */
+  /** The timeout, attempt count and interval of availability checks on an extension apiserver. */
   remoteCallMs: 5000,
   availabilityAttempts: 5,
   availabilityMs: 30_000,
-  /** The pause while one does not answer. */
+  /** The check interval while an extension apiserver is unavailable. */
   availabilityRetryMs: 2000,
-  /** A discovery or OpenAPI document of an extension apiserver. */
+  /** The maximum size of an extension apiserver's discovery or OpenAPI document. */
   remoteDocumentBytes: 16 * 1024 * 1024,
-  /** Objects that a conversion webhook is asked about at once. */
+  /** The maximum number of objects per conversion webhook request. */
   conversionBatch: 500,
-  /**
-   * Data derived from CRDs and OpenAPI documents is dropped after one to two such periods without use, and when there
-   * is too much.
-   */
+  /** The sweep interval and capacity of the cache for compiled CRD schemas and OpenAPI documents. */
   idleMs: 60_000,
   idleValues: 256,
-  /** Pause before work on definitions that failed is tried again. */
+  /** The delay before retrying failed background work, such as CRD reconciliation. */
   definitionRetryMs: 1000,
-  /** Complaints about one custom resource; more are not looked for. */
+  /** The maximum number of validation errors reported for one custom resource. */
   schemaErrors: 100,
 
-  /** Deepest object accepted. */
+  /** The maximum nesting depth of an object. */
   depth: 64,
 } as const;

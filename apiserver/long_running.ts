@@ -4,13 +4,13 @@ import { tooManyRequests } from "../api/status.ts";
 import { limits } from "./limits.ts";
 import type { WatchHold } from "./registry/context.ts";
 
-/** The dependencies of responses that last for as long as the client stays. */
+/** The dependencies of long-running requests. */
 export interface LongRunning {
   readonly counts: WatchCounts;
   readonly timers: Timers;
 }
 
-/** Takes a place among the long-running requests. @throws ApiError 429 */
+/** Reserves a slot for a long-running request. @throws ApiError 429 if the limit is reached */
 export function holdLongRunning(registry: Pick<LongRunning, "counts">): WatchHold {
   if (registry.counts.longRunning >= limits.longRunning) {
     throw tooManyRequests("Too many requests, please try again later.", limits.retryAfterSeconds);

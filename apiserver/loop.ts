@@ -1,7 +1,7 @@
 import type { Log, Platform, Timer, Timers } from "../platform/mod.ts";
 import { limits } from "./limits.ts";
 
-/** Work that is done again whenever something may have changed: never twice at once, never forgotten. */
+/** Runs `work` on each `kick`, never concurrently. A kick during a run causes one more run. */
 export class Loop {
   readonly #work: () => Promise<void>;
   readonly #name: string;
@@ -33,7 +33,7 @@ export class Loop {
     });
   }
 
-  /** Resolves when everything that was asked for so far is done. */
+  /** Resolves when all runs requested so far have finished. */
   idle(): Promise<void> {
     return this.#running ?? Promise.resolve();
   }
@@ -45,7 +45,7 @@ export class Loop {
   }
 
   async #run(): Promise<void> {
-    // The caller that requested this turn may be in the middle of its own work, which finishes first.
+    // Yield first, so that the caller of `kick` finishes its synchronous work.
     await Promise.resolve();
     do {
       this.#again = false;

@@ -8,7 +8,7 @@ export interface MediaClause {
   readonly q: number;
 }
 
-/** Clauses in order of preference: q first, then what is no wildcard, then as written. */
+/** Parses an Accept header. Clauses are sorted by q value, then non-wildcards first, then header order. */
 export function parseAccept(header: string): MediaClause[] {
   const clauses: MediaClause[] = [];
   for (const part of header.split(",").slice(0, 32)) {
@@ -37,11 +37,11 @@ export interface Negotiated {
   readonly shape: Shape;
   /** `v1` or `v1beta1` of meta.k8s.io, for tables and partial objects. */
   readonly metaVersion: string;
-  /** For partial objects: a list of them was asked for. */
+  /** Whether PartialObjectMetadataList was requested, rather than a single partial object. */
   readonly asList?: boolean;
   readonly contentType: string;
   readonly pretty: boolean;
-  /** Objects are wanted without their managedFields (KEP-5958). */
+  /** Whether the client asked to omit managedFields (KEP-5958). */
   readonly unmanaged?: boolean;
 }
 
@@ -57,8 +57,8 @@ const encodings: Readonly<Record<string, Encoding>> = {
 };
 
 /**
- * The first clause that can be served. Null: answer 406.
- * @param request.shapes false for answers that are no objects of a resource (a Scale, a TokenRequest)
+ * Picks the first Accept clause that can be served. Returns null if the response should be 406.
+ * @param request.shapes false if there is no Table or partial form, as for Scale or TokenRequest
  * @param request.protobuf false for kinds that have no protobuf form
  */
 export function negotiate(
@@ -71,7 +71,7 @@ export function negotiate(
     if (encoding === "protobuf" && request.protobuf === false) continue;
     const shape = shapeOf(clause);
     if (shape === null || (shape.shape !== "object" && !request.shapes)) continue;
-    // Cells of a Table are any JSON value: there is no protobuf message that holds one.
+    // A Table has no protobuf encoding, because its cells are arbitrary JSON values.
     if (shape.shape === "table" && encoding === "protobuf") continue;
     if (clause.parameters.has("stream") && clause.parameters.get("stream") !== "watch") continue;
     const unmanaged = clause.parameters.get("drop") === "metadata.managedFields";
@@ -80,12 +80,12 @@ export function negotiate(
   return null;
 }
 
-/** Whether any clause names a type that is served, whatever its parameters. Upstream's router refuses what does not. */
+/** Returns whether any clause has a supported media type, ignoring parameters, as upstream's router checks. */
 export function namesServedType(accept: string | null): boolean {
   return clausesOf(accept ?? "").some(({ type }) => type !== "application/*" && Object.hasOwn(encodings, type));
 }
 
-/** A cluster's clients have a handful of headers between them. */
+/** Caches parsed Accept headers. A cluster's clients use only a few distinct ones. */
 const knownClauses = new Map<string, readonly MediaClause[]>();
 
 function clausesOf(accept: string): readonly MediaClause[] {

@@ -5,14 +5,13 @@ import { offeredProtocols } from "./authn/websocket_token.ts";
 import type { Exchange } from "./exchange.ts";
 import { limits } from "./limits.ts";
 
-/** Each change of a watch is a text message; a log goes as it comes, in the form that the client agrees to. */
+/** `lines` sends each watch event as a text message; `bytes` sends log data in the negotiated subprotocol. */
 export type Framing = "lines" | "bytes";
 
 const byteProtocols = ["binary.k8s.io", "base64.binary.k8s.io"];
 
 /**
- * The answer, its body as messages of a WebSocket where the client asks for one: some open every watch and log that way,
- * as fabric8's does, and wait for nothing else.
+ * Sends the response body over a WebSocket if the client requested an upgrade, as fabric8 does for every watch and log.
  * @see kubernetes apiserver pkg/endpoints/handlers/watch.go (HandleWS), pkg/util/wsstream/stream.go
  */
 export function overWebSocket(exchange: Exchange, response: Response, framing: Framing): Response {
@@ -26,19 +25,19 @@ export function overWebSocket(exchange: Exchange, response: Response, framing: F
     throw badRequest(`requested protocols are not supported: client supports [${offered.join(" ")}]`);
   }
   const { response: switched, connection } = upgradeBytes(acceptHeaders(headers, protocol));
-  void pass(response.body, new ServerWebSocket(connection), framing, protocol === "base64.binary.k8s.io");
+  void pipeToSocket(response.body, new ServerWebSocket(connection), framing, protocol === "base64.binary.k8s.io");
   return switched;
 }
 
-async function pass(
+async function pipeToSocket(
   body: ReadableStream<Uint8Array> | null,
   socket: ServerWebSocket,
   framing: Framing,
   inBase64: boolean,
 ): Promise<void> {
   const reader = body?.getReader();
-  // A client says nothing here but that it has had enough.
-  const gone = (async () => {
+  // Discard client messages, and cancel the body when the client closes the socket.
+  const clientClosed = (async () => {
     while (await socket.read() !== null);
     await reader?.cancel();
   })();
@@ -54,13 +53,13 @@ async function pass(
       }
     }
   } catch {
-    // The stream broke off; so does the connection.
+    // The stream failed, so close the connection.
   }
   await socket.close();
-  await gone.catch(() => {});
+  await clientClosed.catch(() => {});
 }
 
-/** Puts whole lines together from chunks that end anywhere. */
+/** Splits a stream of byte chunks into lines. */
 class Lines {
   #rest: Uint8Array[] = [];
 

@@ -33,7 +33,7 @@ import type { SubresourceNeeds } from "./subresources/handle.ts";
 import type { RemoteCaller } from "./aggregation/call.ts";
 import type { AdmissionNeeds } from "./admission/plugin.ts";
 
-/** All that a server is made of. Who works with it says in an interface of its own what he needs. */
+/** All components of a server. Each consumer declares the subset that it needs as an interface. */
 export type Parts =
   & ResourceNeeds
   & SubresourceNeeds
@@ -115,7 +115,7 @@ export function makeParts(
   return { ...parts, admission: startAdmission(plugins, { ...parts, podTolerationSeconds }) };
 }
 
-/** The store as everything above it sees it: in plain text. */
+/** Returns `deps` with the store wrapped for encryption at rest, if that is configured. */
 export function withEncryption(
   config: ServerConfig,
   deps: ServerDeps,

@@ -31,12 +31,12 @@ export interface PlainDeps {
   readonly metrics: () => string;
 }
 
-/** Everything that is not an object: discovery, schemas, version, health, metrics. */
+/** Serves the non-resource paths: discovery, OpenAPI, version, health and metrics. */
 export function handlePlain(deps: PlainDeps, exchange: Exchange): Response {
   const { request, url } = exchange;
   const path = url.pathname.length > 1 ? url.pathname.replace(/\/$/, "") : url.pathname;
   const parts = path.split("/").slice(1);
-  // Upstream's other handlers do not look at the method.
+  // Upstream checks the HTTP method only on these paths.
   const isRouted = parts[0] === "api" || path === "/version" || (parts[0] === "apis" && parts.length === 3);
   if (isRouted && request.method !== "GET") {
     const [group = "", version = "v1"] = parts[0] === "apis" ? parts.slice(1) : ["", parts[1]];
@@ -66,7 +66,7 @@ export function handlePlain(deps: PlainDeps, exchange: Exchange): Response {
   return pageNotFound();
 }
 
-/** @throws ApiError 404 below a built-in group, where upstream's router answers with a Status */
+/** Returns a plain 404 page. @throws ApiError 404 under a built-in group, where upstream returns a Status */
 export function unknownPath(catalog: Catalog, path: string): Response {
   const [, root, group] = path.split("/");
   if (root === "api" || (group !== "" && catalog.builtin.some((info) => info.group === group))) throw pathNotFound();
@@ -96,7 +96,7 @@ function handleApi(deps: PlainDeps, exchange: Exchange, parts: readonly string[]
     );
   }
   const resources = parts.length === 2 ? apiResourceList(deps.catalog, "", parts[1] as string) : null;
-  return resources === null ? unknownPath(deps.catalog, exchange.url.pathname) : negotiated(exchange, resources);
+  return resources === null ? unknownPath(deps.catalog, exchange.url.pathname) : respondNegotiated(exchange, resources);
 }
 
 function handleApis(deps: PlainDeps, exchange: Exchange, parts: readonly string[]): Response {
@@ -106,29 +106,29 @@ function handleApis(deps: PlainDeps, exchange: Exchange, parts: readonly string[
       return discovery(deps, exchange, false, apiGroupList(served));
     case 2: {
       const group = apiGroup(served, parts[1] as string);
-      return group === null ? pageNotFound() : negotiated(exchange, group);
+      return group === null ? pageNotFound() : respondNegotiated(exchange, group);
     }
     case 3: {
       const resources = apiResourceList(served, parts[1] as string, parts[2] as string);
-      return resources === null ? unknownPath(served, exchange.url.pathname) : negotiated(exchange, resources);
+      return resources === null ? unknownPath(served, exchange.url.pathname) : respondNegotiated(exchange, resources);
     }
     default:
       return pageNotFound();
   }
 }
 
-/** /api and /apis: the aggregated form where the client asks for it, else the plain list of versions or groups. */
+/** Serves /api and /apis, as aggregated discovery if the client requests it. */
 function discovery(deps: PlainDeps, exchange: Exchange, core: boolean, plain: Json): Response {
   for (const clause of clauses(exchange)) {
     const version = aggregatedVersion(clause);
     if (version !== null) {
       const contentType = `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`;
-      const response = tagged(exchange, aggregated(deps.catalog, core, version), contentType);
+      const response = respondWithEtag(exchange, aggregated(deps.catalog, core, version), contentType);
       response.headers.set("vary", "Accept");
       return response;
     }
     if (isJson(clause)) {
-      const response = tagged(exchange, plain, "application/json");
+      const response = respondWithEtag(exchange, plain, "application/json");
       response.headers.set("vary", "Accept");
       return response;
     }
@@ -153,19 +153,24 @@ function aggregatedVersion({ type, parameters }: MediaClause): "v2" | "v2beta1" 
   return version === "v2" || version === "v2beta1" ? version : null;
 }
 
-/** As JSON, or as YAML for who prefers that. */
-function negotiated(exchange: Exchange, document: Json): Response {
+/** Responds with JSON, or with YAML if the client prefers it. */
+function respondNegotiated(exchange: Exchange, document: Json): Response {
   const { encoding } = agree(exchange, { shapes: false });
-  if (encoding === "yaml") return taggedBytes(exchange, utf8(encodeYaml(document)), "application/yaml");
-  return tagged(exchange, document, "application/json");
+  if (encoding === "yaml") return respondBytesWithEtag(exchange, utf8(encodeYaml(document)), "application/yaml");
+  return respondWithEtag(exchange, document, "application/json");
 }
 
-/** With an ETag, and 304 where the client has that version. */
-function tagged(exchange: Exchange, value: Json, contentType: string): Response {
-  return taggedBytes(exchange, utf8(`${JSON.stringify(value)}\n`), contentType);
+/** Responds with JSON and an ETag, or with 304 if If-None-Match matches. */
+function respondWithEtag(exchange: Exchange, value: Json, contentType: string): Response {
+  return respondBytesWithEtag(exchange, utf8(`${JSON.stringify(value)}\n`), contentType);
 }
 
-function taggedBytes(exchange: Exchange, bytes: Bytes, contentType: string, hash = contentHash(bytes)): Response {
+function respondBytesWithEtag(
+  exchange: Exchange,
+  bytes: Bytes,
+  contentType: string,
+  hash = contentHash(bytes),
+): Response {
   const etag = `"${hash}"`;
   const known = exchange.request.headers.get("if-none-match");
   const response = known !== null && known.split(",").some((it) => it.trim() === etag)
@@ -176,10 +181,7 @@ function taggedBytes(exchange: Exchange, bytes: Bytes, contentType: string, hash
   return response;
 }
 
-/**
- * Chooses the encoding that the client asks for: JSON, or gnostic's protobuf under its older name with `@` or its newer
- * one.
- */
+/** Negotiates JSON or gnostic protobuf. The protobuf media type has a current and a legacy (`@`) name. */
 function openApiForm(exchange: Exchange, dialect: "v2" | "v3"): "json" | "protobuf" {
   const types = [`application/com.github.proto-openapi.spec.${dialect}.v1.0+protobuf`]
     .concat(`application/com.github.proto-openapi.spec.${dialect}@v1.0+protobuf`);
@@ -193,8 +195,8 @@ function openApiForm(exchange: Exchange, dialect: "v2" | "v3"): "json" | "protob
 function respondDocument(exchange: Exchange, document: Document, dialect: "v2" | "v3"): Response {
   const form = openApiForm(exchange, dialect);
   const response = form === "json"
-    ? taggedBytes(exchange, document.bytes(), "application/json", document.hash)
-    : taggedBytes(
+    ? respondBytesWithEtag(exchange, document.bytes(), "application/json", document.hash)
+    : respondBytesWithEtag(
       exchange,
       document.protobuf(),
       `application/com.github.proto-openapi.spec.${dialect}.v1.0+protobuf`,
@@ -209,7 +211,7 @@ function handleOpenApi(deps: PlainDeps, exchange: Exchange, parts: readonly stri
   if (parts[1] !== "v3") return pageNotFound();
   if (parts.length === 2) {
     if (!clauses(exchange).some(isJson)) throw notAcceptable(["application/json"]);
-    return tagged(exchange, deps.openApi.index(), "application/json");
+    return respondWithEtag(exchange, deps.openApi.index(), "application/json");
   }
   const name = parts.slice(2).join("/");
   const document = deps.openApi.groupVersion(name);
@@ -221,7 +223,7 @@ function handleOpenApi(deps: PlainDeps, exchange: Exchange, parts: readonly stri
   }
   const response = respondDocument(exchange, document, "v3");
   if (asked !== null) {
-    // The hash is part of the URL: what it names never changes.
+    // The URL contains the content hash, so the response can be cached indefinitely.
     response.headers.set("cache-control", "public, immutable");
     response.headers.set("expires", new Date(deps.clock.now() + yearMs).toUTCString());
   }

@@ -2,12 +2,12 @@
 import { quote } from "../api/go_text.ts";
 import { badRequest } from "../api/status.ts";
 
-/** Every value is true, the empty one too, except `0` and `false`. */
+/** Parses a boolean parameter. Any value except `0` and `false` is true, including the empty string. */
 export function isTrue(text: string | null): boolean {
   return text !== null && text !== "0" && text.toLowerCase() !== "false";
 }
 
-/** Undefined when it is absent. @throws ApiError 400 */
+/** Parses an int64 parameter, or returns undefined if it is absent. @throws ApiError 400 */
 export function integerParameter(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
@@ -16,10 +16,7 @@ export function integerParameter(query: URLSearchParams, name: string): number |
   throw badRequest(`strconv.ParseInt: parsing ${quote(text)}: ${isNumber ? "value out of range" : "invalid syntax"}`);
 }
 
-/**
- * Returns the error of Go's strconv.ParseUint for a resourceVersion, or null if it is empty or a revision, even a
- * future one.
- */
+/** Returns Go's strconv.ParseUint error for a resourceVersion, or null if it is empty or a valid uint64. */
 export function unsignedProblem(text: string): string | null {
   const isNumber = /^\d*$/.test(text);
   if (isNumber && (text.length < 20 || BigInt(text) < 2n ** 64n)) return null;

@@ -15,7 +15,7 @@ import type { AdmissionPluginDefinition } from "./plugin.ts";
 
 const clientSigner = "kubernetes.io/kube-apiserver-client";
 
-/** The server records the requesting user, and the PKCS#10 request must be signed with its own key. */
+/** Records the requesting user in a CSR and verifies the self-signature of its PKCS#10 request. */
 export const signingRequests: AdmissionPluginDefinition = {
   name: "CertificateSigningRequests",
   takesPart: "always",
@@ -29,7 +29,7 @@ export const signingRequests: AdmissionPluginDefinition = {
   }),
 };
 
-/** Nobody is certified to be a superuser. */
+/** Rejects requests for a client certificate in the superuser group. */
 export const certificateSubjects: AdmissionPluginDefinition = {
   name: "CertificateSubjectRestriction",
   takesPart: "by default",
@@ -49,7 +49,7 @@ async function refuseSuperuser(certificates: Certificates | undefined, object: K
   throw forbidden(certificateSigningRequests, object.metadata?.name ?? "", why);
 }
 
-/** Verdicts are for those who may `approve` for the signer. */
+/** Requires the `approve` permission on the signer to approve or deny a CSR. */
 export const certificateApproval: AdmissionPluginDefinition = {
   name: "CertificateApproval",
   takesPart: "by default",
@@ -61,7 +61,7 @@ export const certificateApproval: AdmissionPluginDefinition = {
   }),
 };
 
-/** Certificates are for those who may `sign` for the signer. */
+/** Requires the `sign` permission on the signer to change a CSR's certificate or conditions. */
 export const certificateSigning: AdmissionPluginDefinition = {
   name: "CertificateSigning",
   takesPart: "by default",
@@ -74,7 +74,10 @@ export const certificateSigning: AdmissionPluginDefinition = {
   }),
 };
 
-/** Null where nothing can be read: what is missing is for validation to say. @throws ApiError 422 */
+/**
+ * Parses `spec.request`. Returns null if it is empty (validation reports that) or there is no parser.
+ * @throws ApiError 422
+ */
 async function readRequest(
   certificates: Certificates | undefined,
   object: KubeObject,
@@ -106,7 +109,7 @@ function requireSigner(authorizer: Authorizer, user: User, verb: "approve" | "si
   throw forbidden(certificateSigningRequests, old.metadata?.name ?? "", why);
 }
 
-/** The right may be given for one signer, or for all of a domain. */
+/** Returns whether the user has `verb` on the signer, by its name or by the wildcard `<domain>/*`. */
 export function mayForSigner(authorizer: Authorizer, user: User, verb: string, signer: string): boolean {
   const signers = { group: "certificates.k8s.io", resource: "signers" };
   return [signer, `${signer.split("/")[0]}/*`].some((name) =>

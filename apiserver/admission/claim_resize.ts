@@ -6,7 +6,7 @@ import { forbidden } from "../../api/status.ts";
 import { classOf } from "../../api/volume_binding.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 
-/** A claim may grow only where its class says that volumes can. */
+/** Rejects the expansion of a PVC unless its StorageClass sets `allowVolumeExpansion`. */
 export const claimResize: AdmissionPluginDefinition = {
   name: "PersistentVolumeClaimResize",
   takesPart: "by default",

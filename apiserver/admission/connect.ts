@@ -12,8 +12,7 @@ const optionKinds: Readonly<Record<string, string>> = {
 };
 
 /**
- * Admits a stream to a pod. It changes nothing that is stored, but policies and validating webhooks may refuse it. They
- * are shown the stream's options.
+ * Runs validating admission on the options of a pod exec, attach or port-forward request.
  * @throws ApiError 403
  */
 export async function admitConnect(
@@ -40,7 +39,7 @@ function streamOptions(kind: string, query: URLSearchParams): KubeObject {
   const flags = ["stdin", "stdout", "stderr", "tty"].filter((flag) => isTrue(query.get(flag)));
   const command = query.getAll("command");
   const container = query.get("container") ?? "";
-  // An object without metadata, as upstream's options are.
+  // As in upstream, the options object has no metadata.
   return {
     kind,
     apiVersion: "v1",

@@ -14,7 +14,7 @@ import type { Objects } from "../registry/context.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 import { parseCached } from "../watchcache/cached.ts";
 
-/** A claim that names no class gets the default one, the newest of several; `""` means that none is wanted. */
+/** Assigns the newest default StorageClass to a PVC that has none. An explicit `""` is kept. */
 export const defaultStorageClass: AdmissionPluginDefinition = {
   name: "DefaultStorageClass",
   takesPart: "by default",
@@ -25,7 +25,7 @@ export const defaultStorageClass: AdmissionPluginDefinition = {
   }),
 };
 
-/** The same for an Ingress that names no class, by field or by the older annotation. */
+/** Assigns the default IngressClass to an Ingress with neither the class field nor the legacy annotation. */
 export const defaultIngressClass: AdmissionPluginDefinition = {
   name: "DefaultIngressClass",
   takesPart: "by default",

@@ -5,7 +5,7 @@ import type { AdmissionPluginDefinition } from "./plugin.ts";
 
 const taints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"] as const;
 
-/** A pod stays for a while on a node that is lost, unless it says otherwise. */
+/** Adds default tolerations for the not-ready and unreachable taints, unless the pod has its own. */
 export const defaultTolerations: AdmissionPluginDefinition = {
   name: "DefaultTolerationSeconds",
   takesPart: "by default",

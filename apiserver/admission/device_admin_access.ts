@@ -22,7 +22,10 @@ export const deviceAdminAccess: AdmissionPluginDefinition = {
   }),
 };
 
-/** The first field by which this write asks for admin access, or grants it. The spec is immutable, an allocation too. */
+/**
+ * Returns the path of the first field that newly requests or grants admin access. The spec and the allocation are
+ * immutable, so only their first write is checked.
+ */
 function newAdminAccess({ info, operation, subresource, object, old }: Admission): string | undefined {
   const claim: ResourceClaim | undefined = info === resourceClaims
     ? object as ResourceClaim

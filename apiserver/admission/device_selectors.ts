@@ -12,7 +12,7 @@ import { limits } from "../limits.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { withExpressions } from "./expressions.ts";
 
-/** The sizes are the limits of a ResourceSlice. */
+/** Returns a CEL map type keyed by domain, then by name, with the size limits of a ResourceSlice. */
 function byDomain(value: Type): Type {
   const byName = { ...mapOf({ ...string, sizeMax: 32 }, value), sizeMax: 32 };
   return { ...mapOf({ ...string, sizeMax: 63 }, byName), sizeMax: 32 };
@@ -37,7 +37,7 @@ function sizeAt([variable, ...steps]: readonly string[]): number | undefined {
 const environment = { variables: { device }, extensions: ["cel.bind"], sizeAt };
 
 function selectorErrors(expression: string, path: string, engine: ExpressionEngine): FieldError[] {
-  // The kind's own rules report this.
+  // The kind's validation already reports an expression that is too long.
   if (byteLength(expression) > textBytesMax) return [];
   const { issues, constantProblem, type, cost } = compile(expression, environment, engine);
   if (issues !== undefined) return [invalid(path, expression, `compilation failed: ${issues}`)];

@@ -43,8 +43,8 @@ const dynamicKinds = [
   validatingWebhookConfigurations,
 ];
 
-/** Whether anyone asked to be asked: a write costs one comparison where no one did. */
-function isAnyoneInterested({ strategy }: Objects): boolean {
+/** Returns whether any webhook configuration or policy binding exists. If none does, dispatch is skipped. */
+function hasDynamicAdmission({ strategy }: Objects): boolean {
   return dynamicKinds.some((info) => strategy(info).cache.size > 0);
 }
 
@@ -54,12 +54,12 @@ export const policiesAndWebhooks: AdmissionPluginDefinition = {
   takesPart: "always",
   make: (needs) => ({
     mutate(write, context) {
-      if (!isAnyoneInterested(needs)) return;
-      return write.operation === "DELETE" ? askAboutDelete(needs, context, write) : mutate(needs, context, write);
+      if (!hasDynamicAdmission(needs)) return;
+      return write.operation === "DELETE" ? admitDelete(needs, context, write) : mutate(needs, context, write);
     },
     validate(write, context) {
-      if (!isAnyoneInterested(needs)) return;
-      return askValidators(needs, context, write);
+      if (!hasDynamicAdmission(needs)) return;
+      return runValidators(needs, context, write);
     },
   }),
 };
@@ -68,11 +68,11 @@ interface Hook {
   readonly hook: MutatingWebhook;
   /** A name that is unique among all hooks. */
   readonly key: string;
-  /** The write as it is shown to the webhook. */
+  /** The write, converted to the API version that the webhook matched. */
   readonly it: Admission;
 }
 
-/** Every webhook of `info`'s configurations that is to be asked, by the configurations' names. */
+/** Returns the webhooks of kind `info` that match the write, ordered by configuration name. */
 async function hooksFor(
   needs: AdmissionNeeds,
   info: ResourceInfo,
@@ -82,22 +82,22 @@ async function hooksFor(
   const { cache } = needs.strategy(info);
   if (cache.size === 0 || isExempt(it.info)) return [];
   const labelsOf = (name: string) => needs.strategy(namespaces).cache.get("", name)?.labels ?? {};
-  const asked: Hook[] = [];
+  const matched: Hook[] = [];
   for (const cached of cache.list("")) {
-    // Validating webhooks have the same fields but one.
+    // The cast is safe: validating webhooks lack only `reinvocationPolicy`.
     const { webhooks = [] } = cached.parsed as MutatingWebhookConfiguration;
     for (const hook of webhooks) {
       const as = matchedAs(hook, it, labelsOf, (info) => equivalentsOf(needs, info));
       if (as === null) continue;
       const shown = as === it.info ? it : await shownAs(needs, it, as);
       if (!(await meetsConditions(needs, cached, hook, shown, context))) continue;
-      asked.push({ hook, key: `webhook ${cached.name}/${hook.name}`, it: shown });
+      matched.push({ hook, key: `webhook ${cached.name}/${hook.name}`, it: shown });
     }
   }
-  return asked;
+  return matched;
 }
 
-/** A false condition spares the webhook; one that fails is the webhook's failure, if no other is false. */
+/** Evaluates match conditions. Any false one skips the webhook; otherwise errors follow `failurePolicy`. */
 async function meetsConditions(
   needs: AdmissionNeeds,
   owner: CachedObject,
@@ -129,8 +129,8 @@ async function meetsConditions(
   throw callFailure(hook, new CallError(`failed to evaluate match conditions: ${failure}`));
 }
 
-/** Asks one webhook; null where it could not be asked and that is to be ignored. @throws ApiError */
-async function ask(
+/** Calls one webhook. Returns null if the call failed and `failurePolicy` is Ignore. @throws ApiError */
+async function invokeWebhook(
   needs: AdmissionNeeds,
   hook: MutatingWebhook,
   it: Admission,
@@ -159,8 +159,8 @@ async function ask(
 }
 
 /**
- * Mutating policies, then mutating webhooks, one after another, each seeing what those before it made. Those that ask for
- * it are asked once more when a later one has changed the object. Changes `it.object` in place.
+ * Applies mutating policies, then mutating webhooks, sequentially to `it.object` in place. One with
+ * `reinvocationPolicy: IfNeeded` runs again if a later one changed the object.
  */
 async function mutate(
   needs: AdmissionNeeds,
@@ -174,7 +174,7 @@ async function mutate(
     for (const { hook, key, it: first } of await hooksFor(needs, mutatingWebhookConfigurations, it, context)) {
       if (!rounds.isDue(key, hook.reinvocationPolicy)) continue;
       const shown = first.info === it.info ? it : await shownAs(needs, it, first.info);
-      const verdict = await ask(needs, hook, shown, context);
+      const verdict = await invokeWebhook(needs, hook, shown, context);
       const changed = verdict !== null && verdict.patch !== null &&
         applyVerdict(hook, verdict, shown === it ? strategy : needs.strategy(shown.info), shown);
       if (changed && shown !== it) await takeBack(needs, strategy, it, shown);
@@ -199,17 +199,17 @@ function applyVerdict(hook: MutatingWebhook, { patch }: WebhookResponse, strateg
   return !equalJson(before, object);
 }
 
-/** Policies, then validating webhooks, all at once; the first refusal in their order is told. */
-async function askValidators(needs: AdmissionNeeds, context: WriteContext, it: Admission): Promise<void> {
+/** Checks policies, then calls validating webhooks concurrently. Throws the first rejection in webhook order. */
+async function runValidators(needs: AdmissionNeeds, context: WriteContext, it: Admission): Promise<void> {
   await checkPolicies(needs, context, it);
   const hooks = await hooksFor(needs, validatingWebhookConfigurations, it, context);
   if (hooks.length === 0) return;
-  const results = await Promise.allSettled(hooks.map(({ hook, it }) => ask(needs, hook, it, context)));
+  const results = await Promise.allSettled(hooks.map(({ hook, it }) => invokeWebhook(needs, hook, it, context)));
   for (const result of results) if (result.status === "rejected") throw result.reason;
 }
 
-/** Both kinds of webhooks about an object that is to go. One that is not there is the delete's own business. */
-async function askAboutDelete(
+/** Runs mutating and validating admission for a DELETE. A missing object is left for the handler to report. */
+async function admitDelete(
   needs: AdmissionNeeds,
   context: WriteContext,
   write: Admission,
@@ -218,10 +218,10 @@ async function askAboutDelete(
   if (object === null) return;
   const it = { ...write, old: object };
   await mutate(needs, context, it);
-  await askValidators(needs, context, it);
+  await runValidators(needs, context, it);
 }
 
-/** Reads the object of a DELETE. Null if there is none. */
+/** Reads the object that a DELETE targets. Returns null if it does not exist. */
 export async function deletedObject(
   needs: AdmissionNeeds,
   { info, namespace, name }: Admission,

@@ -13,15 +13,16 @@ import { dig, equalJson, type Json, record } from "../../api/json_value.ts";
 
 const group = "rbac.authorization.k8s.io";
 
-/** An aggregated ClusterRole may come to grant all of these rules. */
-const everything: readonly PolicyRule[] = [
+/** Wildcard rules for all permissions. An aggregated ClusterRole could end up granting any of them. */
+const wildcardRules: readonly PolicyRule[] = [
   { verbs: ["*"], apiGroups: ["*"], resources: ["*"], resourceNames: [], nonResourceURLs: [] },
   { verbs: ["*"], apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: ["*"] },
 ];
 
 /**
- * Nobody grants what they do not hold, unless they hold the verb `escalate` on the role, or `bind` on the role that is
- * bound. @see kubernetes pkg/registry/rbac, the policybased storages
+ * Prevents users from granting permissions that they lack, unless they have `escalate` on the role or `bind` on the
+ * referenced role.
+ * @see kubernetes pkg/registry/rbac, the policybased storages
  */
 export const roleEscalation: AdmissionPluginDefinition = {
   name: "RoleEscalation",
@@ -51,7 +52,7 @@ function checkRole(write: RbacWrite): void {
   const { name = "", namespace = "" } = object.metadata ?? {};
   if (user.groups.includes(superusers) || may(write, "escalate", info, namespace, name)) return;
   const isAggregated = [object, old].some((it) => dig(it, "aggregationRule") !== undefined);
-  const granted = isAggregated ? everything : rulesOf(object);
+  const granted = isAggregated ? wildcardRules : rulesOf(object);
   refuseMissing(write, namespace, name, granted);
 }
 
@@ -85,7 +86,7 @@ function sameGrant(object: KubeObject, old: KubeObject): boolean {
     equalJson(dig(object, "aggregationRule") ?? null, dig(old, "aggregationRule") ?? null);
 }
 
-/** Whether only owners and finalizers differ: what the garbage collector must be able to change. */
+/** Returns whether only owner references and finalizers differ, as in a garbage collector's update. */
 function isForCollectorOnly(object: KubeObject, old: KubeObject): boolean {
   return equalJson(withoutOwners(object), withoutOwners(old));
 }

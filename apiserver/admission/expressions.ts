@@ -24,7 +24,7 @@ import {
   variablesOf,
 } from "./policies/environment.ts";
 
-/** Adds `check` to a kind's validation. The codec has seen to it that the object is a `T`. */
+/** Adds `check` to a kind's validation. Decoding has already ensured that the object is a `T`. */
 export function withExpressions<T extends KubeObject>(
   check: (object: T, engine: ExpressionEngine) => FieldError[],
 ): (base: Strategy) => Strategy {
@@ -41,10 +41,13 @@ export function withExpressions<T extends KubeObject>(
   };
 }
 
-/** @param missing what is said of an empty expression @param shown the expression in a message */
+/**
+ * @param missing the error detail for an empty expression
+ * @param shown the expression as quoted in error messages
+ */
 type Check = (expression: string | undefined, path: string, missing: string, shown?: string) => FieldError[];
 
-/** @param results the types that the expression may have; none: any. `dyn` passes for no other type. */
+/** @param results the allowed result types; empty allows any. `dyn` does not match another type. */
 function checker(environment: Environment, results: readonly Type[], engine: ExpressionEngine): Check {
   return (expression = "", path, missing, shown = expression) => {
     if (expression.trim() === "") return [required(path, missing)];
@@ -82,8 +85,8 @@ export const webhookStrategy = withExpressions<MutatingWebhookConfiguration>(({ 
 const unspecified = "expression is not specified";
 
 /**
- * Checks the expressions that both kinds of policy have.
- * @returns also what the other expressions may name, beside the authorizer
+ * Checks the expressions common to validating and mutating policies.
+ * @returns the errors, and the variables (besides `authorizer`) in scope for the remaining expressions
  */
 function checkCommon(
   spec: Pick<MutatingAdmissionPolicySpec, "paramKind" | "matchConditions" | "variables">,

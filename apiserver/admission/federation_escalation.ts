@@ -1,6 +1,7 @@
 /**
- * A federation's hub acts in its members as an administrator. So nobody may write a policy, a binding or a Work that has the hub
- * do what they may not do themselves, as nobody may grant a role that they do not hold. @see docs/federation.md
+ * A federation hub acts as an administrator in its member clusters. To prevent privilege escalation, the author of a
+ * policy, binding or Work needs the permissions that it makes the hub use.
+ * @see docs/federation.md
  */
 import { dependenciesAnnotation, limitedPreemptionAnnotation } from "../../api/federation.ts";
 import { dig, equalJson, items, text } from "../../api/json_value.ts";
@@ -12,8 +13,8 @@ import type { WriteContext } from "../registry/context.ts";
 import { type Admission, type AdmissionNeeds, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { deletedObject } from "./dispatch.ts";
 
-/** The objects that a federation's object has power over. An empty namespace or name stands for all. */
-interface Reach {
+/** The set of objects that a federation object affects. An empty namespace or name matches all. */
+interface AffectedObjects {
   readonly group: string;
   readonly resource: string;
   readonly namespace: string;
@@ -46,10 +47,10 @@ export const federationEscalation: AdmissionPluginDefinition = {
 
 function check({ authorizer, catalog }: AdmissionNeeds, write: Admission, { user }: WriteContext): void {
   const { info, object, old } = write;
-  // An owner reference is enough to have the garbage collector delete the object.
+  // Any other change requires `delete`, because an owner reference can get the object garbage collected.
   const changesEffect = object !== null && (old === null || !equalJson(effectOf(object), effectOf(old)));
   for (const each of [old, object].filter((each) => each !== null)) {
-    for (const reach of reachOf(info.kind, each, write.namespace, catalog)) {
+    for (const reach of affectedObjectsOf(info.kind, each, write.namespace, catalog)) {
       for (const verb of changesEffect ? verbsFor(info.kind, reach) : ["delete"]) {
         const right = attributesOn(verb, reach, reach.namespace, reach.name);
         if (authorizer.decide(user, right).allowed) continue;
@@ -64,15 +65,20 @@ function effectOf(object: KubeObject): unknown {
   return [dig(object, "spec"), object.metadata?.annotations?.[dependenciesAnnotation] ?? ""];
 }
 
-/** Overrides and Works pass no escalation check on the hub, so they can turn any role or binding into any other. */
-function verbsFor(kind: string, { group }: Reach): string[] {
+/** Adds `escalate` and `bind` for overrides and Works on RBAC objects, which they can rewrite unchecked. */
+function verbsFor(kind: string, { group }: AffectedObjects): string[] {
   const rewrites = kind === "Work" || kind.endsWith("OverridePolicy");
   return rewrites && ["rbac.authorization.k8s.io", "*"].includes(group)
     ? [...writeVerbs, "escalate", "bind"]
     : writeVerbs;
 }
 
-function reachOf(kind: string, object: KubeObject, ownNamespace: string, catalog: Catalog): Reach[] {
+function affectedObjectsOf(
+  kind: string,
+  object: KubeObject,
+  ownNamespace: string,
+  catalog: Catalog,
+): AffectedObjects[] {
   const everything = (namespace: string) => [{ group: "*", resource: "*", namespace, name: "" }];
   if (kind === "Work") return everything("");
   const spec = dig(object, "spec");
@@ -100,7 +106,7 @@ function reachOf(kind: string, object: KubeObject, ownNamespace: string, catalog
   });
 }
 
-/** A PropagationPolicy takes templates from a ClusterPropagationPolicy only if its last author may change those. */
+/** Lets a PropagationPolicy preempt a ClusterPropagationPolicy only if its last author may update those. */
 function limitPreemption(
   { authorizer }: AdmissionNeeds,
   { info, object, old }: Admission,

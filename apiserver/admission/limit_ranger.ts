@@ -34,14 +34,14 @@ export const limitRanger: AdmissionPluginDefinition = {
   }),
 };
 
-function rangesOf(objects: Objects, namespace: string): LimitRange[] {
+function limitRangesOf(objects: Objects, namespace: string): LimitRange[] {
   return objects.strategy(limitRanges).cache.list(namespace).map((cached) => parseCached(cached) as LimitRange);
 }
 
-/** Gives containers the requests and limits that the namespace's LimitRanges have for those without, and says so. */
+/** Applies the default requests and limits of the namespace's LimitRanges, and lists them in an annotation. */
 function setDefaultLimits(objects: Objects, namespace: string, object: KubeObject): void {
   const pod = object as Pod;
-  for (const range of rangesOf(objects, namespace)) {
+  for (const range of limitRangesOf(objects, namespace)) {
     const texts: string[] = [];
     for (const item of range.spec?.limits ?? []) {
       if (item.type !== "Container") continue;
@@ -58,8 +58,8 @@ function setDefaultLimits(objects: Objects, namespace: string, object: KubeObjec
 
 function addDefaults(container: Container, item: LimitRangeItem, what: string): string[] {
   const resources = container.resources ??= {};
-  const requests = lacking(resources.requests, item.defaultRequest);
-  const limits = lacking(resources.limits, item.default);
+  const requests = missingKeys(resources.requests, item.defaultRequest);
+  const limits = missingKeys(resources.limits, item.default);
   if (requests.length > 0) resources.requests = { ...item.defaultRequest, ...resources.requests };
   if (limits.length > 0) resources.limits = { ...item.default, ...resources.limits };
   const text = (names: string[], kind: string) =>
@@ -67,13 +67,13 @@ function addDefaults(container: Container, item: LimitRangeItem, what: string): 
   return [...text(requests, "request"), ...text(limits, "limit")];
 }
 
-function lacking(have: Record<string, string> | undefined, defaults: Record<string, string> | undefined): string[] {
+function missingKeys(have: Record<string, string> | undefined, defaults: Record<string, string> | undefined): string[] {
   return Object.keys(defaults ?? {}).filter((name) => have?.[name] === undefined);
 }
 
 /** Refuses pods and claims that ask for less or more than the namespace's LimitRanges allow. */
 function checkLimits(objects: Objects, info: ResourceInfo, namespace: string, object: KubeObject): void {
-  const errors = rangesOf(objects, namespace).flatMap((range) => range.spec?.limits ?? [])
+  const errors = limitRangesOf(objects, namespace).flatMap((range) => range.spec?.limits ?? [])
     .flatMap((item) =>
       info === pods ? podErrors(object as Pod, item) : claimErrors(object as PersistentVolumeClaim, item)
     );
@@ -161,7 +161,7 @@ function ratio(item: LimitRangeItem, name: string, enforced: Quantity, requests:
   const limit = limits.get(name)?.nanos ?? 0n;
   if (request === 0n) return `${head}, but no request is specified or request is 0`;
   if (limit === 0n) return `${head}, but no limit is specified or limit is 0`;
-  // limit / request > enforced, in integers.
+  // Compares limit / request with the enforced ratio using integer arithmetic.
   if (limit * 1_000_000_000n <= enforced.nanos * request) return null;
   return `${head}, but provided ratio is ${(Number(limit) / Number(request)).toFixed(6)}`;
 }

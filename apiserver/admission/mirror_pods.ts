@@ -6,12 +6,12 @@ import { nodes, pods } from "../../api/resources.ts";
 import { type ApiError, forbidden, notFound } from "../../api/status.ts";
 
 /**
- * Lets a kubelet show the pods that it runs of files, and nothing else: a pod of its own that reaches for no secret of
- * others. @param owner the kubelet's Node; null: there is none
+ * Allows a kubelet to create only mirror pods that are bound to its node and reference no API objects.
+ * @param owner the kubelet's Node, or null if it does not exist
  * @see admitPodCreate of kubernetes plugin/pkg/admission/noderestriction
  */
 export function restrictMirrorPod(name: string, object: KubeObject, owner: Readonly<KubeObject> | null): void {
-  const pod = object as Pod & KubeObject; // decoded by the schema of pods
+  const pod = object as Pod & KubeObject; // already decoded with the Pod schema
   const node = JSON.stringify(name);
   const deny = (why: string): ApiError => forbidden(pods, pod.metadata?.name ?? "", why);
   if (!isMirrorPod(pod)) {
@@ -36,9 +36,9 @@ export function restrictMirrorPod(name: string, object: KubeObject, owner: Reado
   if (referred !== null) throw deny(`node ${node} can not create pods that reference ${referred}`);
 }
 
-/** A mirror is what its kubelet runs, so nothing is added to it; and it may ask for nothing of an account. */
+/** Rejects a mirror pod that references a service account, a Secret or a projected token. */
 export function restrictMirrorAccount(object: KubeObject): void {
-  const pod = object as Pod & KubeObject; // decoded by the schema of pods
+  const pod = object as Pod & KubeObject; // already decoded with the Pod schema
   const referred = apiObjectReference(pod);
   const why = referred === "serviceaccounts"
     ? "a mirror pod may not reference service accounts"

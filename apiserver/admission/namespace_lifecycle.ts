@@ -6,16 +6,15 @@ import type { Objects } from "../registry/context.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 import { namespaceKey } from "../registry/write.ts";
 
-/** Namespaces that no one may delete. */
-const immortal: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
+const undeletableNamespaces: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
 
-/** Namespaces are there before what is in them, and some of them for ever. */
+/** Rejects creation in a missing or terminating namespace, and deletion of the system namespaces. */
 export const namespaceLifecycle: AdmissionPluginDefinition = {
   name: "NamespaceLifecycle",
   takesPart: "always",
   make: (objects) => ({
     mutate({ operation, info, namespace, name }) {
-      if (operation === "DELETE" && info === namespaces && immortal.has(name)) {
+      if (operation === "DELETE" && info === namespaces && undeletableNamespaces.has(name)) {
         throw forbidden(namespaces, name, "this namespace may not be deleted");
       }
       if (operation !== "CREATE" || !info.namespaced) return;
@@ -24,7 +23,7 @@ export const namespaceLifecycle: AdmissionPluginDefinition = {
   }),
 };
 
-/** Nothing is created in a namespace that does not exist (404) or is going away (403). */
+/** Throws if the namespace does not exist (404) or is terminating (403). */
 export async function admitToNamespace(
   objects: Objects,
   info: ResourceInfo,
@@ -32,7 +31,7 @@ export async function admitToNamespace(
   name: string,
 ): Promise<void> {
   const cached = objects.strategy(namespaces).cache.get("", namespace);
-  // The cache may be behind the client that has just created the namespace.
+  // On a cache miss, read the store: the namespace may have just been created.
   const object = cached === undefined ? await readNamespace(objects, namespace) : cached.parsed;
   if (object === null) throw notFound(namespaces, namespace);
   if (dig(object, "status", "phase") !== "Terminating" && dig(object, "metadata", "deletionTimestamp") === undefined) {

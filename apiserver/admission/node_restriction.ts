@@ -23,7 +23,7 @@ import type { AdmissionPluginDefinition } from "./plugin.ts";
  */
 export const nodeRestriction: AdmissionPluginDefinition = {
   name: "NodeRestriction",
-  // Upstream leaves it to whoever sets up a cluster; without it every kubelet may change every node.
+  // Upstream disables this by default, which lets every kubelet modify every Node.
   takesPart: "by default",
   make: (objects) => ({
     async mutate({ operation, info, subresource, namespace, name, object, old }, { user }) {
@@ -100,7 +100,7 @@ function restrictUpdate(
   if (!equalJson(object.metadata?.ownerReferences ?? [], old.metadata?.ownerReferences ?? [])) {
     throw deny(nodes, name, "is not allowed to modify ownerReferences", node);
   }
-  // Without these, a joined machine's node would pass for one of the first machine, which has a control plane.
+  // Without these keys, a joined machine's node would be mistaken for one on the control-plane machine.
   for (const [field, key] of [["annotations", machineAnnotation], ["labels", otherDiskLabel]] as const) {
     if (old.metadata?.[field]?.[key] !== undefined && object.metadata?.[field]?.[key] === undefined) {
       throw deny(nodes, name, `is not allowed to remove ${key}`, node);
@@ -108,13 +108,13 @@ function restrictUpdate(
   }
   const address = (of: KubeObject) => of.metadata?.annotations?.[machineAnnotation];
   if (address(object) !== address(old)) restrictMachineAddress(node, object);
-  // A pod range belongs to the oldest Node that has it, so an old Node without one could take a newer machine's.
+  // The oldest Node wins a pod CIDR conflict, so an old Node could otherwise take a newer machine's CIDR.
   if (text(dig(object, "spec", "podCIDR")) !== text(dig(old, "spec", "podCIDR"))) {
     throw deny(nodes, name, "is not allowed to modify podCIDR", node);
   }
 }
 
-/** Every machine routes the Node's pods to this address. */
+/** Validates the machine address annotation, which all machines use to route to the Node's pods. */
 function restrictMachineAddress(node: string, { metadata }: KubeObject): void {
   const address = metadata?.annotations?.[machineAnnotation];
   if (address === undefined || isIpv4(address)) return;
@@ -153,7 +153,7 @@ function restrictDelete(
   }
 }
 
-/** @param podNode where the pod is bound */
+/** Allows a kubelet to evict only its own pods. `podNode` is the node that the pod is bound to. */
 export function restrictEviction(user: User, podNode: string, name: string): void {
   const node = nodeOfUser(user);
   if (node === null || podNode === node) return;
@@ -175,7 +175,7 @@ const ownLabels: ReadonlySet<string> = new Set([
   "topology.kubernetes.io/zone",
 ]);
 
-/** Changed labels that are for administrators alone, sorted. */
+/** Returns the sorted keys of the changed labels that a kubelet may not set. */
 function restrictedLabels(object: KubeObject, before: Readonly<Record<string, unknown>>): string[] {
   const after = object.metadata?.labels ?? {};
   const changed = [...new Set([...Object.keys(after), ...Object.keys(before)])]

@@ -11,28 +11,28 @@ import type { Strategy } from "../registry/strategy.ts";
 
 export type Operation = "CONNECT" | "CREATE" | "DELETE" | "UPDATE";
 
-/** One write, as admission sees it. */
+/** A write request as passed to admission plug-ins. */
 export interface Admission {
   readonly operation: Operation;
-  /** Under which the object is shown. */
+  /** The resource and version in which `object` is represented. */
   readonly info: ResourceInfo;
-  /** Under which the client asked, where that is another version: the webhook asked for an equivalent one. */
+  /** The resource in the client's request, if the object was converted to another version for a webhook. */
   readonly requested?: ResourceInfo;
-  /** The kind of `object` where it is not the resource's own: what a stream is opened with, a Scale. */
+  /** The kind of `object` if it differs from the resource's, such as PodExecOptions or Scale. */
   readonly kind?: GroupVersionKind;
-  /** Reads objects of that kind, where they may be changed. */
+  /** The strategy that decodes objects of `kind` after a mutation. */
   readonly reader?: Strategy;
   readonly subresource: string;
-  /** "" for what has none. */
+  /** Empty for cluster-scoped objects. */
   readonly namespace: string;
   readonly name: string;
   /** Null on DELETE. */
   readonly object: KubeObject | null;
-  /** Null on CREATE and CONNECT; on DELETE too until someone reads it. */
+  /** Null on CREATE and CONNECT, and on DELETE until a plug-in loads the object. */
   readonly old: KubeObject | null;
 }
 
-/** Someone with a say in writes. Both functions throw what the client is to hear: ApiError 403, 404, 422. */
+/** An admission plug-in. Both methods reject a write by throwing ApiError 403, 404 or 422. */
 export interface AdmissionPlugin {
   /** Changes `write.object` in place, or refuses the write. */
   mutate?(write: Admission, context: WriteContext): Promise<void> | void;
@@ -41,27 +41,27 @@ export interface AdmissionPlugin {
 }
 
 export interface AdmissionPluginDefinition {
-  /** Upstream's, which --enable-admission-plugins and --disable-admission-plugins name. */
+  /** The upstream name, as used in --enable-admission-plugins and --disable-admission-plugins. */
   readonly name: string;
-  /** `always`: no flag knows it. */
+  /** When the plug-in is enabled. With `always`, the flags do not accept its name. */
   readonly takesPart: "always" | "by default" | "when enabled";
-  /** Asks for no more than it uses, and remembers nothing: a traced request has plug-ins made for itself. */
+  /** Creates the plug-in, which must be stateless: each traced request gets new instances. */
   make(needs: AdmissionNeeds): AdmissionPlugin;
 }
 
-/** All that plug-ins are given to work with. */
+/** The dependencies available to plug-ins. */
 export interface AdmissionNeeds extends Modifying, Pick<Platform, "clock" | "log" | "random" | "timers"> {
   readonly authorizer: Authorizer;
   readonly catalog: Catalog;
-  /** Reads certificate requests; absent: they are stored unread. */
+  /** Parses certificate requests. If undefined, they are stored without verification. */
   readonly certificates: Certificates | undefined;
   readonly config: Pick<ServerConfig, "simulatedCidr" | "isHub">;
   /** The cache of parsed expressions of policies and match conditions. */
   readonly expressions: Expressions;
-  /** Reaches webhooks; absent: calling one fails. */
+  /** The HTTPS client for webhooks. If undefined, webhook calls fail. */
   readonly postHttps: PostHttps | undefined;
   readonly webhookSeconds: Histogram;
-  /** For nodes that are not ready or unreachable; 0: pods get none. */
+  /** The default `tolerationSeconds` for not-ready and unreachable nodes; 0 adds no tolerations. */
   readonly podTolerationSeconds: number;
 }
 

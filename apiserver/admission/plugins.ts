@@ -23,8 +23,8 @@ import { taintNodes } from "./taint_nodes.ts";
 import { policiesAndWebhooks } from "./dispatch.ts";
 
 /**
- * Everyone with a say in writes, in the order in which they are asked: all that change an object, then all that judge it.
- * docs/development/add-an-admission-plugin.md
+ * All admission plug-ins in execution order. Every `mutate` step runs before any `validate` step.
+ * @see docs/development/add-an-admission-plugin.md
  * @see kubernetes pkg/kubeapiserver/options/plugins.go AllOrderedPlugins
  */
 export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
@@ -54,7 +54,7 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   defaultIngressClass,
   podTopologyLabels,
   policiesAndWebhooks,
-  // Last, so that nothing is charged for what another rule refuses.
+  // Quota runs last so that a write rejected by another plug-in is not charged.
   resourceQuota,
 ];
 

@@ -1,6 +1,4 @@
-/**
- * These plug-ins check the right to write trust bundles and pods' certificates, and that the X.509 in them is valid.
- */
+/** These plug-ins authorize writes of trust bundles and pod certificates, and validate their X.509 data. */
 import { type FieldError, invalid as invalidField } from "../../api/field_errors.ts";
 import type { V1beta1PodCertificateRequest as Request } from "../../api/gen/types.ts";
 import { dig, equalJson, text } from "../../api/json_value.ts";
@@ -18,7 +16,7 @@ import type { Admission, AdmissionNeeds, AdmissionPluginDefinition } from "./plu
 
 const minuteMs = 60_000;
 
-/** A bundle that names a signer is written by those who may `attest` for it. */
+/** Requires the `attest` permission on the signer to write a ClusterTrustBundle that has a signer name. */
 export const trustBundleAttest: AdmissionPluginDefinition = {
   name: "ClusterTrustBundleAttest",
   takesPart: "by default",
@@ -26,10 +24,13 @@ export const trustBundleAttest: AdmissionPluginDefinition = {
     validate({ info, name, object, old }, { user }) {
       if (info !== clusterTrustBundles || object === null) return;
       const signer = text(dig(object, "spec", "signerName"));
-      // Labels decide which pods get it. Finalizers and owners are the garbage collector's.
-      const meaning = (of: KubeObject | null) => [dig(of, "spec"), of?.metadata?.labels, of?.metadata?.annotations];
+      // Labels count because pods select bundles by them. Finalizers and owners are exempt for garbage collection.
+      const attestedFields = (
+        of: KubeObject | null,
+      ) => [dig(of, "spec"), of?.metadata?.labels, of?.metadata?.annotations];
       if (
-        signer === "" || equalJson(meaning(object), meaning(old)) || mayForSigner(authorizer, user, "attest", signer)
+        signer === "" || equalJson(attestedFields(object), attestedFields(old)) ||
+        mayForSigner(authorizer, user, "attest", signer)
       ) return;
       throw forbidden(info, name, `user not permitted to attest for signerName ${JSON.stringify(signer)}`);
     },
@@ -80,7 +81,7 @@ async function checkRequest(
   user: User,
 ): Promise<FieldError[]> {
   const { certificates, authorizer, clock } = needs;
-  const request = object as Request; // validation has seen it
+  const request = object as Request; // already validated
   if (old === null) {
     const node = nodeOfUser(user);
     const refusal = node === null ? null : await refuseNode(needs, node, namespace, request);
@@ -100,7 +101,10 @@ async function checkRequest(
   return isIssued && certificates !== undefined ? await checkIssued(certificates, request, clock.now()) : [];
 }
 
-/** Signers believe what a request says, so a kubelet may say only what is true of its own pods. */
+/**
+ * Returns why a kubelet's request does not match its node, pod or service account, or null if it does. Signers trust
+ * these fields without checking them.
+ */
 async function refuseNode(
   needs: AdmissionNeeds,
   node: string,

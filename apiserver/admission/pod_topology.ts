@@ -4,9 +4,9 @@ import { nodes, pods } from "../../api/resources.ts";
 import type { Objects } from "../registry/context.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 
-const copied = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];
+const topologyLabels = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];
 
-/** A pod gets its node's zone and region as labels, which the downward API can show it (KEP-4742). */
+/** Copies the node's zone and region labels to the pod, for use with the downward API (KEP-4742). */
 export const podTopologyLabels: AdmissionPluginDefinition = {
   name: "PodTopologyLabels",
   takesPart: "by default",
@@ -14,7 +14,7 @@ export const podTopologyLabels: AdmissionPluginDefinition = {
     mutate({ operation, info, subresource, object }) {
       if (operation !== "CREATE" || info !== pods || subresource !== "" || object === null) return;
       const node = text(dig(object, "spec", "nodeName"));
-      // In place: the write under way holds on to this metadata.
+      // Mutate in place, because the caller holds a reference to this metadata object.
       if (node !== "" && object.metadata !== undefined) {
         Object.assign(object.metadata, withTopology(objects, object.metadata, node));
       }
@@ -22,9 +22,9 @@ export const podTopologyLabels: AdmissionPluginDefinition = {
   }),
 };
 
-/** Also for bindings, which pass no admission. */
+/** Returns `metadata` with the node's topology labels. Also used by bindings, which bypass admission. */
 export function withTopology(objects: Objects, metadata: ObjectMeta, node: string): ObjectMeta {
   const labels = objects.strategy(nodes).cache.get("", node)?.labels ?? {};
-  const found = copied.flatMap((key) => labels[key] === undefined ? [] : [[key, labels[key]]]);
+  const found = topologyLabels.flatMap((key) => labels[key] === undefined ? [] : [[key, labels[key]]]);
   return found.length === 0 ? metadata : { ...metadata, labels: { ...metadata.labels, ...Object.fromEntries(found) } };
 }

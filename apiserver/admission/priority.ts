@@ -15,7 +15,7 @@ interface Priority {
 
 const none: Priority = { className: "", value: 0, preemptionPolicy: "PreemptLowerPriority" };
 
-/** Pods get the priority of their PriorityClass; one class at most is the default. */
+/** Resolves a pod's priority from its PriorityClass, and allows at most one default class. */
 export const priority: AdmissionPluginDefinition = {
   name: "Priority",
   takesPart: "by default",
@@ -30,7 +30,7 @@ export const priority: AdmissionPluginDefinition = {
   }),
 };
 
-/** A manifest that replaces its pod does not name what this plug-in added. */
+/** Carries the resolved priority fields over to an update that omits them. */
 function keepPriority(pod: KubeObject, old: KubeObject): void {
   const spec = record(dig(pod, "spec"));
   for (const field of ["priority", "preemptionPolicy"]) {
@@ -39,7 +39,7 @@ function keepPriority(pod: KubeObject, old: KubeObject): void {
   }
 }
 
-/** Turns spec.priorityClassName into spec.priority and spec.preemptionPolicy; without one, the default class counts. */
+/** Sets spec.priority and spec.preemptionPolicy from the pod's PriorityClass, or from the default class. */
 async function setPriority(objects: Objects, pod: KubeObject): Promise<void> {
   const spec = record(dig(pod, "spec"));
   const name = displayName(pod);
@@ -78,7 +78,7 @@ function priorityOf({ metadata, value, preemptionPolicy }: PriorityClass): Prior
   };
 }
 
-/** Returns the default priority. If two servers have each admitted a default class, the lowest counts. */
+/** Returns the default priority. If a race produced several default classes, the lowest value wins. */
 function defaultPriority(objects: Objects): Priority {
   const defaults = objects.strategy(priorityClasses).cache.list("")
     .map((cached) => cached.parsed as PriorityClass)
@@ -87,7 +87,7 @@ function defaultPriority(objects: Objects): Priority {
   return defaults[0] === undefined ? none : priorityOf(defaults[0]);
 }
 
-/** There is one default class at most. */
+/** Rejects a second default PriorityClass. */
 function checkPriorityClass(objects: Objects, object: KubeObject): void {
   if ((object as PriorityClass).globalDefault !== true) return;
   const name = object.metadata?.name ?? "";

@@ -17,9 +17,8 @@ import { modify, type Next } from "../registry/write.ts";
 import { parseCached } from "../watchcache/cached.ts";
 
 /**
- * Charges a new object, or what an update adds, to the quotas of its namespace before it is written: each quota's
- * `status.used` grows by compare-and-swap, so that no two servers spend the same remainder. What is charged and then not
- * written is found by the quota controller, which recounts.
+ * Charges a create or update to the namespace's quotas before the write. `status.used` is updated by compare-and-swap,
+ * so concurrent servers cannot overspend. If the write then fails, the quota controller's recount releases the charge.
  * @see kubernetes staging/src/k8s.io/apiserver/pkg/admission/plugin/resourcequota
  */
 export const resourceQuota: AdmissionPluginDefinition = {
@@ -36,7 +35,7 @@ export const resourceQuota: AdmissionPluginDefinition = {
 
 type Needs = Modifying & Pick<AdmissionNeeds, "clock">;
 
-/** @param old null for a new object @throws ApiError 403 when a quota is exceeded, or is not counted yet */
+/** @throws ApiError 403 if a quota would be exceeded or its usage has not been computed yet */
 async function chargeQuotas(
   needs: Needs,
   context: WriteContext,
@@ -89,21 +88,21 @@ async function charge(
       },
     });
   } catch (error) {
-    // A quota that is deleted meanwhile limits nothing.
+    // A quota that was deleted concurrently no longer applies.
     if (!(error instanceof ApiError) || error.reason !== "NotFound") throw error;
   }
 }
 
 /**
- * Returns the quota's limits that apply to such objects. A quota that has not been counted yet limits by its spec, and
- * refuses the write below.
+ * Returns the quota's resource names that apply to the object. Names that are only in the spec are included, so that
+ * `charged` rejects the write until the quota's status is computed.
  */
 function limitedNames(quota: ResourceQuota, info: ResourceInfo, object: KubeObject): string[] {
   const names = Object.keys({ ...quota.spec?.hard, ...quota.status?.hard }).filter((name) => countsIn(info, name));
   return names.length > 0 && inScope(quota, info, object) ? names.sort() : [];
 }
 
-/** The quota with the object counted in; null when it does not concern it. @throws ApiError 403 */
+/** Returns the quota with `delta` added to its usage, or null if it does not apply. @throws ApiError 403 */
 function charged(quota: ResourceQuota, info: ResourceInfo, object: KubeObject, delta: Amounts): KubeObject | null {
   const limited = limitedNames(quota, info, object);
   if (limited.length === 0) return null;
@@ -111,8 +110,8 @@ function charged(quota: ResourceQuota, info: ResourceInfo, object: KubeObject, d
   const refuse = (why: string) => forbidden(info, object.metadata?.name ?? "", why);
   const quotaName = quota.metadata?.name ?? "";
   if (info === pods) {
-    const unsaid = unsaidText(object as Pod, limited);
-    if (unsaid !== "") throw refuse(`failed quota: ${quotaName}: ${unsaid}`);
+    const missingResources = unsaidText(object as Pod, limited);
+    if (missingResources !== "") throw refuse(`failed quota: ${quotaName}: ${missingResources}`);
   }
   if (limited.some((name) => used[name] === undefined || hard[name] === undefined)) {
     throw refuse(`status unknown for quota: ${quotaName}, resources: ${limited.join(",")}`);

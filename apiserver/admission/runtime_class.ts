@@ -9,7 +9,7 @@ import { type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { findObject } from "../registry/write.ts";
 
 /**
- * A pod of a RuntimeClass gets its overhead, node selector and tolerations; one without may not claim overhead.
+ * Applies a RuntimeClass's overhead, node selector and tolerations to a pod, and rejects other overhead.
  * @see KEP-585, KEP-688
  */
 export const runtimeClass: AdmissionPluginDefinition = {

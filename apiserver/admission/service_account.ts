@@ -11,8 +11,8 @@ import { type AdmissionNeeds, type AdmissionPluginDefinition, displayName } from
 import { findObject } from "../registry/write.ts";
 
 /**
- * Gives a pod its service account (`default` unless it names one), that account's pull secrets, and, unless the pod or
- * else the account says no, the volume with the account's token.
+ * Sets a pod's service account (`default` if unset) and adds its pull secrets. Also mounts the token, unless
+ * `automountServiceAccountToken` is false on the pod or, if unset there, on the account.
  * @see kubernetes plugin/pkg/admission/serviceaccount
  */
 export const serviceAccount: AdmissionPluginDefinition = {
@@ -40,7 +40,7 @@ async function setServiceAccount(needs: Needs, namespace: string, pod: KubeObjec
     throw forbidden(pods, displayName(pod), why);
   }
   const secrets = items(dig(account, "imagePullSecrets"));
-  // Copied: the account's own are shared by all that read it.
+  // Copy the entries, because the cached ServiceAccount is shared.
   if (items(spec["imagePullSecrets"]).length === 0 && secrets.length > 0) {
     spec["imagePullSecrets"] = secrets.map((secret) => ({ ...record(secret) }));
   }
@@ -48,11 +48,11 @@ async function setServiceAccount(needs: Needs, namespace: string, pod: KubeObjec
   if (wanted !== false) mountToken(needs, spec);
 }
 
-/** Every namespace gets its account `default` soon after it is made: who is quicker than that waits for it. */
+/** Looks up a ServiceAccount. Retries for `default`, which is created shortly after its namespace. */
 async function findAccount(needs: Needs, namespace: string, name: string): Promise<Readonly<KubeObject> | null> {
-  for (let look = 1;; look++) {
+  for (let attempt = 1;; attempt++) {
     const account = await findObject(needs, serviceAccounts, namespace, name);
-    if (account !== null || name !== "default" || look >= limits.defaultAccountLooks) return account;
+    if (account !== null || name !== "default" || attempt >= limits.defaultAccountLooks) return account;
     await needs.timers.sleep(limits.defaultAccountPauseMs * (1 + needs.random.next()));
   }
 }
@@ -60,7 +60,7 @@ async function findAccount(needs: Needs, namespace: string, name: string): Promi
 const tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount";
 const tokenVolumePrefix = "kube-api-access-";
 
-/** Where every client library looks for it. A container that has something else mounted there keeps that. */
+/** Mounts the token volume at the standard path in each container that has no mount there yet. */
 function mountToken({ random }: Needs, spec: Json): void {
   const volumes = items(spec["volumes"]);
   const present = volumes.map((volume) => text(dig(volume, "name"))).find((name) => name.startsWith(tokenVolumePrefix));
@@ -75,7 +75,7 @@ function mountToken({ random }: Needs, spec: Json): void {
   if (mounted && present === undefined) spec["volumes"] = [...volumes, tokenVolume(name)];
 }
 
-/** As upstream has it; the odd seconds tell a token that was mounted by default from one that was asked for. */
+/** Builds upstream's token volume. The expiry of 3607 s marks the token as automatically mounted. */
 function tokenVolume(name: string): Json {
   const namespace = { path: "namespace", fieldRef: { apiVersion: "v1", fieldPath: "metadata.namespace" } };
   return {

@@ -8,19 +8,19 @@ const finalizers = new Map([
   [volumeAttributesClasses, "kubernetes.io/vac-protection"],
 ]);
 
-/** Claims and volumes in use outlive their deletion: a controller takes the finalizer away when nobody needs them. */
+/** Adds a finalizer that delays deletion. A controller removes it once the object is not in use. */
 export const storageProtection: AdmissionPluginDefinition = {
   name: "StorageObjectInUseProtection",
   takesPart: "by default",
   make: () => ({
     mutate({ operation, info, object }) {
       const finalizer = operation === "CREATE" ? finalizers.get(info) : undefined;
-      if (finalizer !== undefined && object !== null) hold(object, finalizer);
+      if (finalizer !== undefined && object !== null) addFinalizer(object, finalizer);
     },
   }),
 };
 
-function hold(object: KubeObject, finalizer: string): void {
+function addFinalizer(object: KubeObject, finalizer: string): void {
   const before = object.metadata?.finalizers ?? [];
   if (!before.includes(finalizer)) object.metadata = { ...object.metadata, finalizers: [...before, finalizer] };
 }

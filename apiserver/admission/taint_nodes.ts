@@ -5,7 +5,7 @@ import type { AdmissionPluginDefinition } from "./plugin.ts";
 
 const notReady = "node.kubernetes.io/not-ready";
 
-/** A new node takes no pods until somebody has seen that it is ready: the node lifecycle controller takes the taint away. */
+/** Adds the not-ready taint to a new Node. The node lifecycle controller removes it when the Node is ready. */
 export const taintNodes: AdmissionPluginDefinition = {
   name: "TaintNodesByCondition",
   takesPart: "by default",

@@ -26,9 +26,8 @@ import { type RemoteDocuments, remoteSpec, unknownDocuments } from "./remote.ts"
 type Needs = RemoteCaller & Writing & Reading & { readonly catalog: Catalog; readonly log: Log };
 
 /**
- * Keeps the APIServices in step with what is served: those of definitions' group versions come and go with them, those
- * of other servers are tried every now and then, and named in discovery. Every apiserver does so by itself, from its own
- * watch cache; statuses are written by whoever is first.
+ * Registers an APIService for each CRD group version, and periodically checks remote APIServices and adds them to
+ * discovery. Every apiserver runs this from its own watch cache; the first status write wins.
  */
 export class ApiServices implements Subscriber {
   readonly trigger = null;
@@ -39,7 +38,7 @@ export class ApiServices implements Subscriber {
   readonly #documents = new Map<string, RemoteDocuments>();
   readonly #backing: BackingWatch;
   #unsubscribe = () => {};
-  /** Ends what is asked of other servers when this one stops. */
+  /** Aborts pending requests to extension apiservers on shutdown. */
   readonly #stopping = new AbortController();
 
   constructor(registry: Needs) {
@@ -50,7 +49,7 @@ export class ApiServices implements Subscriber {
     this.#backing = new BackingWatch(registry, () => this.#check.kick());
   }
 
-  /** The feed, the default APIServices and the definitions must be there. */
+  /** Requires that the feed is running and that the default APIServices and CRDs are loaded. */
   start(): void {
     this.#cache.subscribe(this);
     this.#unsubscribe = this.#registry.catalog.onReplace(() => {
@@ -69,12 +68,12 @@ export class ApiServices implements Subscriber {
     await Promise.all([this.#register.stop(), this.#check.stop()]);
   }
 
-  /** Resolves when every APIService that any client can have seen is known here; never throws. */
+  /** Waits until the cache reaches the store's current revision. Never rejects. */
   async caughtUp(): Promise<void> {
     try {
       await cacheAt(this.#registry.feed, await this.#registry.gate.revision());
     } catch {
-      // Without the store's word the present state is the best there is.
+      // The store is unreachable, so use the cache as it is.
     }
   }
 
@@ -85,7 +84,7 @@ export class ApiServices implements Subscriber {
 
   bookmark(): void {}
 
-  /** The cache begins anew. */
+  /** Resubscribes when the cache is reset. */
   end(): void {
     if (this.#stopping.signal.aborted) return;
     this.#cache.subscribe(this);
@@ -96,7 +95,7 @@ export class ApiServices implements Subscriber {
     return this.#cache.list("").map((cached) => parseCached<APIService>(cached));
   }
 
-  /** Requests are routed by what is registered at once; what the remote server says of itself comes later. */
+  /** Updates routing immediately, and schedules a refresh of the remote discovery documents. */
   #changed(): void {
     const remotes = this.#remotes();
     if (remotes.length === 0 && this.#registry.catalog.remotes.length === 0) return;
@@ -105,7 +104,7 @@ export class ApiServices implements Subscriber {
     this.#check.kick();
   }
 
-  /** Returns the group versions of other servers. One that this server serves itself is never among them. */
+  /** Returns the remote APIServices, except those whose group version is served locally. */
   #remotes() {
     const { catalog } = this.#registry;
     return this.#all().flatMap((service) => {
@@ -255,7 +254,7 @@ function withVerdict(service: APIService, verdict: AvailableCondition, now: numb
   return { ...service, status: { ...service.status, conditions: [...others, condition] } };
 }
 
-/** Tells of changes of the Services behind remote APIServices and of their endpoints; of nothing where there are none. */
+/** Watches the Services and EndpointSlices behind remote APIServices, and calls `changed` on any change. */
 class BackingWatch {
   readonly #registry: Needs;
   readonly #changed: () => void;

@@ -12,8 +12,8 @@ const name = "extension-apiserver-authentication";
 const namespace = "kube-system";
 
 /**
- * The ConfigMap from which extension apiservers learn whose client certificates to believe, and who may say in headers
- * who asks. @see kubernetes pkg/controlplane/controller/clusterauthenticationtrust
+ * Publishes the ConfigMap from which extension apiservers read the client CA and front proxy settings.
+ * @see kubernetes pkg/controlplane/controller/clusterauthenticationtrust
  */
 export async function publishAuthentication(registry: Writing & { readonly config: ServerConfig }): Promise<void> {
   const { frontProxy } = registry.config;

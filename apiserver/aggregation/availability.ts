@@ -11,8 +11,8 @@ import type { RemoteSpec } from "./remote.ts";
 export type AvailableCondition = Required<Pick<APIServiceCondition, "status" | "reason" | "message">>;
 
 /**
- * Whether a remote APIService can be used, in upstream's words: its Service and endpoints are there and its discovery
- * answers. @see kube-aggregator pkg/controllers/status/remote
+ * Computes a remote APIService's Available condition from its Service, endpoints and discovery response.
+ * @see kube-aggregator pkg/controllers/status/remote
  */
 export async function checkAvailability(
   registry: RemoteCaller,
@@ -56,7 +56,7 @@ function checkService(registry: RemoteCaller, spec: RemoteSpec): Pick<AvailableC
 
 const checker = { name: "system:kube-aggregator", uid: "", groups: ["system:masters"] };
 
-/** Null: it answers. Several attempts, since each may find another endpoint. */
+/** Returns null if discovery succeeds, or else the failure message. Retries may reach other endpoints. */
 async function checkDiscovery(
   registry: RemoteCaller,
   spec: RemoteSpec,

@@ -11,14 +11,14 @@ import type { RemoteSpec } from "./remote.ts";
 
 /** The dependencies for calling an extension apiserver. */
 export interface RemoteCaller extends ServiceLookup {
-  /** Absent: none is available. */
+  /** If undefined, extension apiservers cannot be called. */
   readonly callHttps: CallHttps | undefined;
   readonly upgradeHttps: UpgradeHttps | undefined;
   readonly config: Pick<ServerConfig, "frontProxy" | "simulatedCidr">;
   readonly timers: Timers;
 }
 
-/** There is nowhere to send a request to, or nothing to send it with. */
+/** The Service has no endpoint, or this server lacks the HTTPS client or front proxy identity to call it. */
 export class NoEndpointError extends Error {
   override readonly name = "NoEndpointError";
 }
@@ -27,7 +27,7 @@ export type HeaderLines = readonly (readonly [name: string, value: string])[];
 
 export interface RemoteUpgrade {
   readonly method: string;
-  /** With its query. */
+  /** The path, including the query string. */
   readonly path: string;
   readonly headers: HeaderLines;
   readonly signal: AbortSignal;
@@ -35,13 +35,14 @@ export interface RemoteUpgrade {
 
 export interface RemoteCall extends RemoteUpgrade {
   readonly body: Uint8Array | null;
-  /** True: any certificate will do; never for a user's request. */
+  /** Skips verification of the server certificate. Never set it for a user's request. */
   readonly unverified?: boolean;
 }
 
 /**
- * One request to the server behind an APIService, dialled at one of its Service's endpoints by the name that its
- * certificate must show, as the front proxy. @throws NoEndpointError, or what the network says
+ * Sends a request to an endpoint of the APIService's Service, with the front proxy's client certificate and the
+ * Service's DNS name as TLS server name.
+ * @throws NoEndpointError, or a network error
  */
 export async function callRemote(registry: RemoteCaller, spec: RemoteSpec, call: RemoteCall): Promise<Response> {
   const { callHttps } = registry;
@@ -50,7 +51,7 @@ export async function callRemote(registry: RemoteCaller, spec: RemoteSpec, call:
   return await callHttps({ ...target, body: call.body, insecure: call.unverified === true || target.insecure });
 }
 
-/** The same for a request that asks for another protocol. */
+/** Like `callRemote`, but for a protocol upgrade request. */
 export async function upgradeRemote(
   registry: RemoteCaller,
   spec: RemoteSpec,
@@ -92,7 +93,7 @@ export function identityLines(user: Pick<User, "name" | "uid" | "groups" | "extr
   ];
 }
 
-/** A bounded body, as JSON. @throws Error when it is too large, SyntaxError when it is none */
+/** Parses a response body as JSON. @throws Error if it is too large, SyntaxError if it is invalid */
 export async function readJson(response: Response): Promise<unknown> {
   const body = await readUpTo(response.body, limits.remoteDocumentBytes);
   if (body === null) throw new Error("the response is too large");

@@ -10,9 +10,9 @@ const aggregated = ["v2", "v2beta1"].map((version) =>
 );
 
 /**
- * Fetches a remote server's documents for one group version: discovery, in the aggregated form or converted from the
- * older one, and OpenAPI. If the server lacks a document, the known one stays.
- * @throws what the network says, when discovery fails
+ * Fetches the discovery (aggregated or legacy) and OpenAPI documents of a remote group version. A document that the
+ * server does not provide keeps its value from `known`.
+ * @throws a network error if discovery fails
  */
 export async function fetchDocuments(
   registry: RemoteCaller,
@@ -21,7 +21,7 @@ export async function fetchDocuments(
   stopping: AbortSignal,
 ): Promise<RemoteDocuments> {
   const { group = "", version = "" } = spec;
-  const ask = async (path: string, accept: string, user: string, groups: readonly string[]) => {
+  const fetchJson = async (path: string, accept: string, user: string, groups: readonly string[]) => {
     const headers = [["accept", accept] as const, ...identityLines({ name: user, uid: "", groups })];
     using deadline = abortAfter(registry.timers, limits.remoteCallMs);
     const call = { method: "GET", path, headers, body: null, signal: AbortSignal.any([deadline.signal, stopping]) };
@@ -30,8 +30,9 @@ export async function fetchDocuments(
     await response.body?.cancel();
     return null;
   };
-  const discover = (path: string, accept: string) => ask(path, accept, "system:kube-aggregator", ["system:masters"]);
-  const schema = (path: string) => ask(path, "application/json", "system:aggregator", []).catch(() => null);
+  const discover = (path: string, accept: string) =>
+    fetchJson(path, accept, "system:kube-aggregator", ["system:masters"]);
+  const schema = (path: string) => fetchJson(path, "application/json", "system:aggregator", []).catch(() => null);
   const all = await discover("/apis", [...aggregated, "application/json"].join(","));
   const resources = fromAggregated(all, group, version) ??
     fromLegacy(await discover(`/apis/${group}/${version}`, "application/json"), group, version);
@@ -43,7 +44,7 @@ export async function fetchDocuments(
     resources: resources ?? known.resources,
     fresh: true,
     openApiHash: hash ?? known.openApiHash,
-    openApiV2: v2 === null ? known.openApiV2 : ownPart(v2, `/apis/${group}/${version}/`),
+    openApiV2: v2 === null ? known.openApiV2 : openApiUnderPrefix(v2, `/apis/${group}/${version}/`),
   };
 }
 
@@ -54,7 +55,7 @@ function fromAggregated(document: unknown, group: string, version: string): Json
   return versions.length === 0 ? null : items(dig(versions[0], "resources")).map(record);
 }
 
-/** An APIResourceList in the terms of aggregated discovery. */
+/** Converts an APIResourceList to aggregated discovery entries. */
 function fromLegacy(document: unknown, group: string, version: string): Json[] | null {
   if (dig(document, "kind") !== "APIResourceList") return null;
   const entries = new Map<string, Json>();
@@ -89,8 +90,8 @@ function fromLegacy(document: unknown, group: string, version: string): Json[] |
   });
 }
 
-/** The paths below `prefix`, and the definitions that they need. */
-function ownPart(document: unknown, prefix: string): RemoteDocuments["openApiV2"] {
+/** Extracts the OpenAPI v2 paths under `prefix` and the definitions that they reference. */
+function openApiUnderPrefix(document: unknown, prefix: string): RemoteDocuments["openApiV2"] {
   const paths = Object.fromEntries(
     Object.entries(record(dig(document, "paths"))).filter(([path]) => path.startsWith(prefix)),
   );

@@ -16,11 +16,11 @@ export const managedLabel = "kube-aggregator.kubernetes.io/automanaged";
 export interface LocalVersion {
   readonly group: string;
   readonly version: string;
-  /** Definitions brought it. */
+  /** Whether the group version comes from a CRD. */
   readonly dynamic: boolean;
 }
 
-/** `v1.apps`; the core group's is `v1.`. */
+/** Returns a name such as `v1.apps`, or `v1.` for the core group. */
 export function apiServiceName({ group, version }: { readonly group: string; readonly version: string }): string {
   return `${version}.${group}`;
 }
@@ -43,7 +43,7 @@ export function localApiService(it: LocalVersion, now: number): APIService {
   };
 }
 
-/** Whether `present` says of a local group version what it should. */
+/** Returns whether an existing local APIService has the desired spec and automanaged label. */
 export function isAsWanted(present: APIService, wanted: APIService): boolean {
   return equalJson(present.spec, wanted.spec) &&
     present.metadata?.labels?.[managedLabel] === wanted.metadata?.labels?.[managedLabel];
@@ -60,14 +60,14 @@ export function defaultApiServices(now: number, served: readonly ResourceInfo[])
       name: apiServiceName(it),
       wanted: (present: KubeObject | null) =>
         present === null || !isAsWanted(present as APIService, wanted)
-          ? { ...present, ...wanted, ...kept(present, wanted) }
+          ? { ...present, ...wanted, ...mergedMetadata(present, wanted) }
           : null,
     };
   });
 }
 
-/** An existing object keeps its identity. */
-function kept(present: KubeObject | null, wanted: APIService): KubeObject {
+/** Returns the existing object's metadata with the desired labels merged in. */
+function mergedMetadata(present: KubeObject | null, wanted: APIService): KubeObject {
   if (present === null) return {};
   const labels = { ...present.metadata?.labels, ...wanted.metadata?.labels };
   return { metadata: { ...present.metadata, labels } };

@@ -18,7 +18,7 @@ import { passUpgradeToRemote } from "./upgrade.ts";
 
 type Needs = RemoteCaller & LongRunning & { readonly log: Log };
 
-/** Headers of one connection, not of a message (RFC 9110, 7.6.1). */
+/** Hop-by-hop headers, which a proxy must not forward (RFC 9110, 7.6.1). */
 const hopByHop = [
   "connection",
   "keep-alive",
@@ -32,19 +32,20 @@ const hopByHop = [
 ] as const;
 
 /**
- * Hands a request that was authenticated and authorized here to the server that serves its group version, with who asks
- * in headers; its answer is passed on as it comes. @see kube-aggregator pkg/apiserver/handler_proxy.go
+ * Proxies an authorized request to its extension apiserver, with the user's identity in headers, and streams the
+ * response back.
+ * @see kube-aggregator pkg/apiserver/handler_proxy.go
  */
 export async function proxyToRemote(registry: Needs, exchange: Exchange, remote: RemoteVersion): Promise<Response> {
   const cached = registry.strategy(apiServices).cache.get("", apiServiceName(remote));
-  // Kept parsed: every request to the group version asks for it.
+  // Use the cached parse, because this runs for every proxied request.
   const service = cached?.parsed as APIService | undefined;
   const spec = remoteSpec(service);
   if (service === undefined || spec === null || !isAvailable(service)) return unavailable("service unavailable");
   try {
     if (!asksForUpgrade(exchange)) return await forward(registry, exchange, spec);
-    const answer = await passUpgradeToRemote(registry, exchange, spec, forwarded(exchange));
-    return "switched" in answer ? answer.switched : passedOn(refused(answer.refusal), () => {});
+    const answer = await passUpgradeToRemote(registry, exchange, spec, forwardedHeaders(exchange));
+    return "switched" in answer ? answer.switched : relayResponse(upgradeFailureResponse(answer.refusal), () => {});
   } catch (error) {
     if (error instanceof ApiError) throw error;
     if (error instanceof NoEndpointError) {
@@ -66,11 +67,11 @@ async function forward(registry: Needs, exchange: Exchange, spec: RemoteSpec): P
     const response = await callRemote(registry, spec, {
       method: request.method,
       path: `${url.pathname}${url.search}`,
-      headers: forwarded(exchange),
+      headers: forwardedHeaders(exchange),
       body: body.length === 0 && !request.headers.has("content-length") ? null : body,
       signal: abort.signal,
     });
-    return passedOn(response, () => hold?.release());
+    return relayResponse(response, () => hold?.release());
   } catch (error) {
     hold?.release();
     throw error;
@@ -82,24 +83,30 @@ function asksForUpgrade({ request, context }: Exchange): boolean {
 }
 
 /** Builds the response for a backend that did not switch protocols. */
-function refused({ status, headers, text }: UpgradeAnswer): Response {
+function upgradeFailureResponse({ status, headers, text }: UpgradeAnswer): Response {
   if (status < 200 || status > 599) return new Response("bad answer to an upgrade", { status: 502 });
   const kept = new Headers(headers);
   kept.delete("content-length");
   return new Response(status === 204 || status === 205 || status === 304 ? null : text, { status, headers: kept });
 }
 
-/** Proven here: the client's credentials are nobody else's business, and what it says of its identity is not believed. */
-const withheld: ReadonlySet<string> = new Set(["authorization", "cookie", "host", "content-length", ...hopByHop]);
+/** Headers that are not forwarded. The client's credentials must not reach the extension apiserver. */
+const strippedHeaders: ReadonlySet<string> = new Set([
+  "authorization",
+  "cookie",
+  "host",
+  "content-length",
+  ...hopByHop,
+]);
 
-function forwarded({ request, user, context }: Exchange): HeaderLines {
+function forwardedHeaders({ request, user, context }: Exchange): HeaderLines {
   const own = [...request.headers].filter(([name]) =>
-    !withheld.has(name) && !name.startsWith("impersonate-") && !name.startsWith("x-remote-")
+    !strippedHeaders.has(name) && !name.startsWith("impersonate-") && !name.startsWith("x-remote-")
   );
   return [...own, ["x-forwarded-for", context.remoteAddress], ...identityLines(user)];
 }
 
-function passedOn(response: Response, done: () => void): Response {
+function relayResponse(response: Response, done: () => void): Response {
   const { status } = response;
   if (status >= 300 && status <= 399 && response.headers.has("location")) {
     response.body?.cancel().catch(() => {});
@@ -115,7 +122,7 @@ function passedOn(response: Response, done: () => void): Response {
   return new Response(onStreamEnd(response.body, done), { status, headers });
 }
 
-/** As Go's http.Error says it. */
+/** Builds a 503 response in the format of Go's http.Error. */
 function unavailable(message: string): Response {
   const response = respondText(503, `${message}\n`);
   response.headers.set("x-content-type-options", "nosniff");

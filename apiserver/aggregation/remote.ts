@@ -2,7 +2,7 @@ import { hasCondition } from "../../api/conditions.ts";
 import type { APIService, APIServiceSpec } from "../../api/gen/types.ts";
 import type { Json } from "../../api/json_value.ts";
 
-/** A group version that another server serves, and what it last said of itself. */
+/** A group version served by an extension apiserver, with its last fetched discovery data. */
 export interface RemoteVersion {
   readonly group: string;
   readonly version: string;
@@ -10,9 +10,9 @@ export interface RemoteVersion {
   readonly versionPriority: number;
   /** Entries of aggregated discovery. */
   readonly resources: readonly Json[];
-  /** False: it does not answer now. */
+  /** False if the server currently fails discovery, so `resources` may be stale. */
   readonly fresh: boolean;
-  /** The hash under which its OpenAPI v3 document is found; "" when it has none. */
+  /** The hash in the URL of the OpenAPI v3 document, or "" if there is no document. */
   readonly openApiHash: string;
   /** The version's part of an OpenAPI v2 document; null if it has none. */
   readonly openApiV2: { readonly paths: Json; readonly definitions: Json } | null;
@@ -25,7 +25,7 @@ export const unknownDocuments: RemoteDocuments = { resources: [], fresh: false, 
 
 export type RemoteSpec = APIServiceSpec & { readonly service: NonNullable<APIServiceSpec["service"]> };
 
-/** Null: the service is this server itself. */
+/** Returns the spec of a remote APIService, or null if it is served locally. */
 export function remoteSpec(service: APIService | undefined): RemoteSpec | null {
   const spec = service?.spec;
   return spec?.service === undefined ? null : { ...spec, service: spec.service };

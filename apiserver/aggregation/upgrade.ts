@@ -10,9 +10,10 @@ import { type HeaderLines, upgradeRemote } from "./call.ts";
 import type { RemoteSpec } from "./remote.ts";
 
 /**
- * Asks an extension apiserver for the protocol that the client asks for, and joins the two connections: what they speak
- * then is theirs. Whatever else it answers is passed on.
- * @param forwarded headers besides those of the handshake @throws NoEndpointError, or what the network says
+ * Forwards an upgrade request to an extension apiserver and splices the two connections. If the server does not switch
+ * protocols, returns its response.
+ * @param forwarded the headers to send besides those of the handshake
+ * @throws NoEndpointError, or a network error
  */
 export async function passUpgradeToRemote(
   registry: RemoteCaller & LongRunning,
@@ -36,7 +37,7 @@ export async function passUpgradeToRemote(
     const answer = await upgradeRemote(registry, spec, {
       method: request.method,
       path: `${url.pathname}${url.search}`,
-      // Only the first bytes of a refusal's text are kept: not compressed, please.
+      // Drop Accept-Encoding: an error body is truncated, so it could not be decompressed.
       headers: [...forwarded.filter(([name]) => name !== "accept-encoding" && !offered.has(name)), ...offered],
       signal: deadline.signal,
     });

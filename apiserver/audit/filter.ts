@@ -16,8 +16,8 @@ export interface AuditDeps {
 }
 
 /**
- * Writes what the policy wants of each request that somebody proven sent. Later filters add to `exchange.audit`: whom the
- * request acts as, its body, and why it was allowed.
+ * Writes audit events for authenticated requests according to the policy. Later filters add the impersonated user, the
+ * body and the authorization reason to `exchange.audit`.
  * @see kubernetes docs "Auditing"
  */
 export function audit({ policy, log, clock }: AuditDeps): Filter {
@@ -31,7 +31,7 @@ export function audit({ policy, log, clock }: AuditDeps): Filter {
       exchange,
       user,
       annotations: {},
-      // A request inside a batch has its body from the start.
+      // The body is already read at this point only for a request inside a batch.
       ...(body.length === 0 ? {} : { body }),
     };
     exchange.audit = audited;
@@ -47,7 +47,7 @@ export function audit({ policy, log, clock }: AuditDeps): Filter {
       else write("Panic", { status: panicStatus(error) });
       throw error;
     }
-    return await answered(exchange, audited, response, write);
+    return await auditResponse(exchange, audited, response, write);
   };
 }
 
@@ -56,7 +56,7 @@ function panicStatus(error: unknown): Json {
   return { metadata: {}, status: "Failure", message, reason: "InternalError", code: 500 };
 }
 
-async function answered(
+async function auditResponse(
   exchange: Exchange,
   { verdict }: AuditRecord,
   response: Response,
@@ -66,9 +66,9 @@ async function answered(
   const status = { metadata: {}, code: response.status };
   if (isLongRunning(info)) {
     write("ResponseStarted", { status });
-    // An upgraded connection is out of sight: it is complete as far as HTTP goes.
+    // The end of an upgraded connection is not observable here, so log it as complete immediately.
     if (response.body === null || response.status === 101) write("ResponseComplete", { status });
-    else return followed(response, () => write("ResponseComplete", { status }));
+    else return withEndCallback(response, () => write("ResponseComplete", { status }));
     return response;
   }
   if (verdict.level !== "RequestResponse" || info.kind !== "resource" || response.body === null) {
@@ -82,19 +82,19 @@ async function answered(
 }
 
 /** Returns the same response, and calls `onEnd` when either side ends its body. */
-function followed({ body, status, headers }: Response, onEnd: () => void): Response {
+function withEndCallback({ body, status, headers }: Response, onEnd: () => void): Response {
   return new Response(body && onStreamEnd(body, onEnd), { status, headers });
 }
 
-/** Writes of requests that nobody proven sent: outside authentication. */
+/** Audits requests that fail authentication. This filter must wrap the authentication filter. */
 export function auditUnauthenticated({ policy, log, clock }: AuditDeps): Filter {
   return async (exchange, next) => {
     try {
       return await next(exchange);
     } catch (error) {
-      // Refused before there was anyone to write of.
-      const isStranger = exchange.audit === undefined && error instanceof ApiError && error.status.code === 401;
-      if (!isStranger) throw error;
+      // The `audit` filter never ran if authentication rejected the request.
+      const isUnauthenticated = exchange.audit === undefined && error instanceof ApiError && error.status.code === 401;
+      if (!isUnauthenticated) throw error;
       const verdict = judge(policy, null, attributesOf(exchange.info));
       if (verdict !== null && !verdict.omitStages.has("ResponseStarted")) {
         const header = exchange.request.headers.get("authorization");

@@ -5,20 +5,20 @@ import { RotatingFile } from "../../platform/rotating_file.ts";
 import type { Json } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 
-/** Takes audit Events. It never waits: what the disk cannot keep up with is dropped, and counted. */
+/** A non-blocking sink for audit events. Events are dropped and counted when the disk falls behind. */
 export interface AuditLog {
   write(event: Json): void;
 }
 
-/** A file of JSON, one Event a line. */
+/** An audit log file with one JSON event per line. */
 export interface AuditFile extends AuditLog {
-  /** Resolves when all that was taken is in the file. */
+  /** Resolves when all accepted events have been written. */
   flush(): Promise<void>;
   /** Flushes and closes. */
   close(): Promise<void>;
 }
 
-/** Appends to `path`; a file that has grown too large becomes `path.1`, in the place of the one before it. */
+/** Opens `path` for appending. At the size limit it is rotated to `path.1`, replacing the previous backup. */
 export function openAuditFile(
   path: string,
   { disk, metrics, log }: Pick<Platform, "disk" | "metrics" | "log">,
@@ -46,7 +46,7 @@ export function openAuditFile(
         log.error("Cannot write the audit log", { path, events: lines.length, error: String(error) });
       }
     }
-    // In the same turn as the last look: what comes after it begins anew.
+    // Reset synchronously after the last queue check, so that the next event starts a new drain.
     writing = null;
   }
 

@@ -25,7 +25,7 @@ interface Rule {
   readonly omitManagedFields: boolean;
 }
 
-/** audit.k8s.io/v1 Policy: the first rule that fits says what is written of a request. */
+/** An audit.k8s.io/v1 Policy. The first matching rule decides what is logged for a request. */
 export interface AuditPolicy {
   readonly rules: readonly Rule[];
 }
@@ -41,7 +41,7 @@ export class AuditPolicyError extends Error {
   override readonly name = "AuditPolicyError";
 }
 
-/** Decoded YAML or JSON. @throws AuditPolicyError */
+/** Parses a policy from decoded YAML or JSON. @throws AuditPolicyError */
 export function parseAuditPolicy(value: unknown): AuditPolicy {
   const { apiVersion, kind } = record(value);
   if (apiVersion !== "audit.k8s.io/v1" || kind !== "Policy") {
@@ -119,31 +119,33 @@ function parseRule(rule: unknown, path: string, omitStages: readonly Stage[], om
   };
 }
 
-/** Null: nothing is written. @param user null when nobody was proven */
+/** Returns the first matching rule's decision, or null to log nothing. `user` is null if unauthenticated. */
 export function judge({ rules }: AuditPolicy, user: User | null, it: Attributes): AuditDecision | null {
-  const rule = rules.find((each) => fits(each, user, it));
+  const rule = rules.find((each) => ruleMatches(each, user, it));
   if (rule === undefined || rule.level === "None") return null;
   return { level: rule.level, omitStages: rule.omitStages, omitManagedFields: rule.omitManagedFields };
 }
 
-function fits(rule: Rule, user: User | null, it: Attributes): boolean {
+function ruleMatches(rule: Rule, user: User | null, it: Attributes): boolean {
   if (rule.users.length > 0 && (user === null || !rule.users.includes(user.name))) return false;
   if (rule.userGroups.length > 0 && !(user?.groups.some((group) => rule.userGroups.includes(group)) ?? false)) {
     return false;
   }
   if (rule.verbs.length > 0 && !rule.verbs.includes(it.verb)) return false;
-  if (rule.namespaces.length > 0 || rule.resources.length > 0) return it.kind === "resource" && fitsResource(rule, it);
+  if (rule.namespaces.length > 0 || rule.resources.length > 0) {
+    return it.kind === "resource" && matchesResource(rule, it);
+  }
   if (rule.nonResourceUrls.length > 0) {
-    return it.kind === "path" && rule.nonResourceUrls.some((pattern) => fitsPath(pattern, it.path));
+    return it.kind === "path" && rule.nonResourceUrls.some((pattern) => matchesPath(pattern, it.path));
   }
   return true;
 }
 
-function fitsPath(pattern: string, path: string): boolean {
+function matchesPath(pattern: string, path: string): boolean {
   return pattern.endsWith("*") ? path.startsWith(pattern.slice(0, -1)) : path === pattern;
 }
 
-function fitsResource(rule: Rule, it: Extract<Attributes, { kind: "resource" }>): boolean {
+function matchesResource(rule: Rule, it: Extract<Attributes, { kind: "resource" }>): boolean {
   if (rule.namespaces.length > 0 && !rule.namespaces.includes(it.namespace)) return false;
   if (rule.resources.length === 0) return true;
   const full = it.subresource === "" ? it.resource : `${it.resource}/${it.subresource}`;

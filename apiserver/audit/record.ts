@@ -34,7 +34,7 @@ export function eventOf(audited: AuditRecord, stage: Stage, now: number, outcome
     verb: info.kind === "resource" ? info.verb : info.method.toLowerCase(),
     user: user === null ? {} : userInfo(user),
     ...(impersonated === undefined ? {} : { impersonatedUser: userInfo(impersonated) }),
-    sourceIPs: sourcesOf(exchange),
+    sourceIPs: sourceIpsOf(exchange),
     ...(agent === "" ? {} : { userAgent: agent }),
     ...(info.kind === "resource" ? { objectRef: referenceOf(info, requestObject) } : {}),
     ...(outcome === null ? {} : { responseStatus: outcome.status }),
@@ -46,8 +46,8 @@ export function eventOf(audited: AuditRecord, stage: Stage, now: number, outcome
   };
 }
 
-/** All but the last are the client's own word. */
-function sourcesOf({ request, context }: Exchange): string[] {
+/** Returns the source IPs. All but the last come from request headers and can be spoofed. */
+function sourceIpsOf({ request, context }: Exchange): string[] {
   const forwarded = (request.headers.get("x-forwarded-for") ?? "").split(",").map((it) => it.trim()).filter(Boolean);
   const real = request.headers.get("x-real-ip") ?? "";
   const all = [...forwarded, ...(real === "" || forwarded.includes(real) ? [] : [real])];
@@ -71,13 +71,16 @@ function referenceOf(info: Extract<Exchange["info"], { kind: "resource" }>, obje
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ""));
 }
 
-/** Returns the body of a write as an object, or undefined if it is none or cannot be read. */
+/** Decodes the request body. Returns undefined if it is empty or invalid. */
 function requestObjectOf({ body, exchange }: AuditRecord): unknown {
   if (body === undefined || body.length === 0 || exchange.info.kind !== "resource") return undefined;
   return objectOf(body, exchange.request.headers.get("content-type") ?? "", exchange.info.info);
 }
 
-/** @param info of the object; protobuf that says it is something else (a list, a table) is not looked into */
+/**
+ * Decodes a body for the audit log. Returns undefined if it is invalid, or is protobuf of another kind than the
+ * resource's (such as a list or table).
+ */
 export function objectOf(bytes: Uint8Array, contentType: string, { type, kind }: ResourceInfo): unknown {
   const media = contentType.split(";", 1)[0]?.trim().toLowerCase() ?? "";
   try {
@@ -104,7 +107,7 @@ function withoutManagedFields(object: unknown): unknown {
   return { ...object, metadata };
 }
 
-/** A failure's Status as the log has it: without details. */
+/** Returns a failure Status without `details`, as the audit log records it. */
 export function failureStatus({ message, reason, code }: Status): Json {
   return { metadata: {}, status: "Failure", message, ...(reason === undefined ? {} : { reason }), code };
 }

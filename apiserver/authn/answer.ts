@@ -5,8 +5,9 @@ import { limits } from "../limits.ts";
 import { TokenError } from "./token_authenticator.ts";
 
 /**
- * Reads the JSON response of an issuer or a token webhook, within a time limit and a size limit.
- * @param ask sends the request @throws TokenError, or what `ask` throws
+ * Reads the JSON response of an OIDC issuer or token webhook, with a timeout and a size limit.
+ * @param ask sends the request
+ * @throws TokenError, or any error from `ask`
  */
 export async function askJson(
   what: string,

@@ -17,8 +17,9 @@ const namespace = "kube-system";
 const secretType = "bootstrap.kubernetes.io/token";
 
 /**
- * Tokens with which a new node asks for its first certificate: `ID.SECRET`, kept as Secrets `bootstrap-token-ID` in
- * kube-system. Read from the watch cache: a token that was just made may be refused for some milliseconds.
+ * Authenticates bootstrap tokens (`ID.SECRET`), which new nodes use to request their first certificate. Their Secrets
+ * (`bootstrap-token-ID` in kube-system) are read from the watch cache, so a new token may be rejected for a few
+ * milliseconds.
  * @see kubernetes docs "Authenticating with Bootstrap Tokens"; plugin/pkg/auth/authenticator/token/bootstrap
  */
 export function bootstrapTokens(registry: Pick<Objects, "strategy"> & { readonly clock: Clock }): TokenAuthenticator {
@@ -37,7 +38,7 @@ export function bootstrapTokens(registry: Pick<Objects, "strategy"> & { readonly
   };
 }
 
-/** The token's further groups; null: it is not good. @param now ms since the epoch */
+/** Returns the token's extra groups, or null if it is invalid or expired. @param now ms since the epoch */
 function groupsOf(object: KubeObject, id: string, secret: string, now: number): string[] | null {
   const data = (key: string) => fromUtf8(decodeBase64(text(dig(object, "data", key))) ?? new Uint8Array(0));
   if (text(dig(object, "type")) !== secretType || object.metadata?.deletionTimestamp !== undefined) return null;

@@ -1,6 +1,6 @@
 import { dig, items, record, text, texts } from "../../api/json_value.ts";
 
-/** Where a part of the identity comes from: a claim with a prefix, or an expression. */
+/** The source of a user attribute: a claim with a prefix, or a CEL expression. */
 export type Mapping =
   | { readonly claim: string; readonly prefix: string }
   | { readonly expression: string };
@@ -8,19 +8,19 @@ export type Mapping =
 /** One trusted issuer of JSON Web Tokens. */
 export interface JwtIssuer {
   readonly url: string;
-  /** Where its configuration is, when not below `url`. */
+  /** Overrides the discovery document's URL, which is otherwise derived from `url`. */
   readonly discoveryUrl: string | undefined;
-  /** The roots to trust, PEM; absent: the system's. */
+  /** The PEM CA bundle. Defaults to the system roots. */
   readonly ca: string | undefined;
   readonly audiences: readonly string[];
   readonly required: readonly { readonly claim: string; readonly value: string }[];
-  /** Expressions over `claims` that must hold, and what is said when one does not. */
+  /** CEL expressions over `claims` that must be true, each with its error message. */
   readonly claimRules: readonly Rule[];
   readonly username: Mapping;
   readonly groups: Mapping | null;
   readonly uid: Mapping | null;
   readonly extra: readonly { readonly key: string; readonly expression: string }[];
-  /** The same over `user`. */
+  /** CEL expressions over the mapped `user` that must be true. */
   readonly userRules: readonly Rule[];
 }
 
@@ -32,15 +32,15 @@ export interface Rule {
 /** The settings for requests without a credential. */
 export interface Anonymous {
   readonly enabled: boolean;
-  /** Empty: on every path. */
+  /** The paths that allow anonymous access. An empty list allows all. */
   readonly paths: readonly string[];
-  /** On health and version besides, as if nothing were configured. */
+  /** Also allows the health and version paths, as the default configuration does. */
   readonly health?: true;
 }
 
 export interface Authentication {
   readonly jwt: readonly JwtIssuer[];
-  /** Absent: health and version, as if nothing were configured. */
+  /** If omitted, anonymous requests are allowed only on the health and version paths. */
   readonly anonymous?: Anonymous;
 }
 
@@ -50,7 +50,7 @@ class AuthenticationConfigError extends Error {
 
 const versions = ["apiserver.config.k8s.io/v1", "apiserver.config.k8s.io/v1beta1"];
 
-/** AuthenticationConfiguration (KEP-3331), decoded from YAML or JSON. @throws AuthenticationConfigError */
+/** Parses an AuthenticationConfiguration (KEP-3331). @throws AuthenticationConfigError */
 export function parseAuthenticationConfiguration(value: unknown): Authentication {
   const { apiVersion, kind } = record(value);
   if (kind !== "AuthenticationConfiguration" || !versions.includes(text(apiVersion))) {
@@ -144,7 +144,7 @@ export interface OidcFlags {
   readonly ca?: string;
   /** Default `sub`. */
   readonly usernameClaim?: string;
-  /** Default: `ISSUER#`, but nothing for `email`; `-` for nothing. */
+  /** Defaults to `ISSUER#`, or to no prefix for the `email` claim. `-` disables the prefix. */
   readonly usernamePrefix?: string;
   readonly groupsClaim?: string;
   readonly groupsPrefix?: string;

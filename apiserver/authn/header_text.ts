@@ -1,15 +1,14 @@
 import { fromLatin1, toLatin1, utf8 } from "../../base/bytes.ts";
 
 /**
- * Names of users in headers. A header's value is bytes, a character each in JavaScript, and names are UTF-8 in it. A key
- * that is part of a header's name is percent-encoded, byte by byte, where it has what may not stand in a name, or "%";
- * it is in lower case as far as it is ASCII, by the nature of headers.
+ * Encodes user names in HTTP headers. Values are UTF-8 bytes, one per JavaScript character. Extra keys are part of the
+ * header name, so they are lowercased (ASCII only), and "%" and illegal bytes are percent-encoded.
  * @see client-go transport/round_trippers.go, headerKeyEscape; apiserver headerrequest, unescapeExtraKey
  */
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Null: the value is not UTF-8. */
+/** Decodes a header value as UTF-8. Returns null if it is invalid. */
 export function textOfHeader(value: string): string | null {
   try {
     return decoder.decode(fromLatin1(value));

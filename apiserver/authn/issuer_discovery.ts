@@ -14,10 +14,7 @@ export function isIssuerDiscovery(path: string): boolean {
   return path === configurationPath || path === keysPath;
 }
 
-/**
- * Serves the issuer and the location of its keys in OpenID Connect's form, so that others can verify this cluster's
- * ServiceAccount tokens by themselves (KEP-1393).
- */
+/** Serves OIDC discovery and the JWKS, so that other systems can verify ServiceAccount tokens (KEP-1393). */
 export async function handleIssuerDiscovery(registry: Needs, exchange: Exchange): Promise<Response> {
   const { request, url } = exchange;
   if (request.method !== "GET" && request.method !== "HEAD") {

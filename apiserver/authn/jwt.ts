@@ -13,7 +13,7 @@ import type { JwtIssuer, Mapping, Rule } from "./configuration.ts";
 import { type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
 import { authenticatedGroup, type User } from "./user.ts";
 
-/** A way to servers that the configuration names. @param ca roots, PEM; undefined: the system's */
+/** Creates an HTTPS client that trusts the PEM bundle `ca`, or the system roots if it is undefined. */
 export type DialHttps = (ca: string | undefined) => HttpClient;
 
 interface Deps {
@@ -22,13 +22,13 @@ interface Deps {
   readonly dial: DialHttps;
 }
 
-/** For an issuer whose clock is ahead of ours; go-oidc allows the same. */
+/** Tolerates an issuer whose clock is ahead, by the same margin as go-oidc. */
 const notBeforeLeewaySeconds = 300;
 const algorithms = ["RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "PS256", "PS384", "PS512"];
 
 /**
- * ID tokens of one OpenID Connect issuer. Its keys are fetched when the first token comes, and again when one is signed by a
- * key that is not known, at most every ten seconds.
+ * Authenticates ID tokens from one OIDC issuer. Signing keys are fetched on first use, and refetched for an unknown key
+ * at most every ten seconds.
  * @see kubernetes docs "Authenticating", AuthenticationConfiguration; OpenID Connect Discovery 1.0
  */
 export function jwtTokens(issuer: JwtIssuer, deps: Deps): TokenAuthenticator {
@@ -36,7 +36,7 @@ export function jwtTokens(issuer: JwtIssuer, deps: Deps): TokenAuthenticator {
   let engine: Promise<Expressions | null> | null = null;
   return async (token, audiences) => {
     if (issuerOf(token) !== issuer.url) return null;
-    const claims = await verified(token, issuer, keys, deps.clock.now());
+    const claims = await verifyClaims(token, issuer, keys, deps.clock.now());
     engine ??= loadExpressions(issuer);
     return { user: userOf(issuer, claims, await engine), audiences };
   };
@@ -51,7 +51,7 @@ function issuerOf(token: string): string | undefined {
   }
 }
 
-async function verified(token: string, issuer: JwtIssuer, keys: IssuerKeys, now: number): Promise<JWTPayload> {
+async function verifyClaims(token: string, issuer: JwtIssuer, keys: IssuerKeys, now: number): Promise<JWTPayload> {
   const options = {
     issuer: issuer.url === "https://accounts.google.com" ? [issuer.url, "accounts.google.com"] : issuer.url,
     clockTolerance: notBeforeLeewaySeconds,
@@ -64,7 +64,7 @@ async function verified(token: string, issuer: JwtIssuer, keys: IssuerKeys, now:
     for (const mayFetch of [true, false]) {
       try {
         const { payload } = await jwtVerify(token, createLocalJWKSet(await keys.current(now)), options);
-        // jose applies the tolerance to the expiry too.
+        // jose also applies the clock tolerance to `exp`, so check the expiry again strictly.
         if ((payload.exp ?? 0) * 1000 > now) return payload;
         throw new errors.JWTExpired('"exp" claim timestamp check failed', payload);
       } catch (error) {
@@ -101,7 +101,7 @@ class IssuerKeys {
     return this.#keys;
   }
 
-  /** Fetches anew next time. False: that was done a moment ago. */
+  /** Invalidates the cached keys. Returns false, and keeps them, if they were fetched too recently. */
   forget(now: number): boolean {
     if (now - this.#fetchedAt < limits.issuerKeysMs) return false;
     this.#keys = null;
@@ -111,10 +111,10 @@ class IssuerKeys {
   async #fetch(): Promise<JSONWebKeySet> {
     const { url, discoveryUrl } = this.#issuer;
     const configuration = await this.#get(discoveryUrl ?? `${url.replace(/\/$/, "")}/.well-known/openid-configuration`);
-    const said = text(dig(configuration, "issuer"));
-    if (said !== url) {
+    const advertisedIssuer = text(dig(configuration, "issuer"));
+    if (advertisedIssuer !== url) {
       throw new TokenError(
-        `oidc: issuer did not match the issuer returned by provider, expected "${url}" got "${said}"`,
+        `oidc: issuer did not match the issuer returned by provider, expected "${url}" got "${advertisedIssuer}"`,
       );
     }
     const keys = await this.#get(text(dig(configuration, "jwks_uri")));
@@ -133,7 +133,7 @@ interface Expressions {
   readonly engine: { readonly patterns: Patterns };
 }
 
-/** Null where the configuration has none: the parser costs tens of milliseconds. */
+/** Loads the CEL parser, which takes tens of milliseconds. Returns null if the issuer has no expressions. */
 async function loadExpressions(issuer: JwtIssuer): Promise<Expressions | null> {
   const any = [issuer.username, issuer.groups, issuer.uid].some((it) => it !== null && "expression" in it);
   if (!any && issuer.claimRules.length + issuer.userRules.length + issuer.extra.length === 0) return null;
@@ -153,7 +153,7 @@ function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions 
       throw new TokenError(`oidc: expression '${expression}' resulted in error: ${error.message}`);
     }
   };
-  const hold = (rules: readonly Rule[], scope: Record<string, unknown>) => {
+  const enforceRules = (rules: readonly Rule[], scope: Record<string, unknown>) => {
     for (const { expression, message } of rules) {
       if (run(expression, scope) !== true) {
         throw new TokenError(`oidc: ${message || `validation expression '${expression}' failed`}`);
@@ -167,11 +167,11 @@ function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions 
   for (const { claim, value } of issuer.required) {
     if (claims[claim] !== value) throw new TokenError(`oidc: required claim ${claim} value does not match`);
   }
-  hold(issuer.claimRules, { claims });
+  enforceRules(issuer.claimRules, { claims });
   const { username, groups, uid } = issuer;
   const name = valueOf(username);
   if (typeof name !== "string" || name === "") throw new TokenError("oidc: the token names no user");
-  // An address that nobody has confirmed is anybody's.
+  // Reject an unverified email address as a user name, since anyone could claim it.
   if (
     "claim" in username && username.claim === "email" && "email_verified" in claims && claims["email_verified"] !== true
   ) {
@@ -191,7 +191,7 @@ function userOf(issuer: JwtIssuer, claims: JWTPayload, expressions: Expressions 
     groups: names.map((group) => (groups === null ? "" : prefixOf(groups)) + group),
     ...(Object.keys(extra).length === 0 ? {} : { extra: extra as Record<string, string[]> }),
   };
-  hold(issuer.userRules, {
+  enforceRules(issuer.userRules, {
     user: { username: user.name, uid: user.uid, groups: user.groups, extra: user.extra ?? {} },
   });
   return { ...user, groups: [...user.groups, authenticatedGroup] };

@@ -8,19 +8,19 @@ import { anonymousName, authenticatedGroup, unauthenticatedGroup, type User } fr
 const prefix = "x-remote-";
 const extraPrefix = "x-remote-extra-";
 
-/** The common names that a front proxy may have, unless others are configured. */
+/** The default allowed common names of the front proxy's client certificate. */
 export const defaultProxyNames: readonly string[] = ["front-proxy-client"];
 
-/** Whether a request says in headers who asks. */
+/** Returns whether the request has any `X-Remote-*` header. */
 export function hasIdentityHeaders(headers: Headers): boolean {
   return hasNameWith(headers, prefix);
 }
 
 /**
- * Reads the user from a front proxy's headers: `X-Remote-User`, `-Uid`, `-Group` and `-Extra-`. They count only if the
- * front proxy's CA signed the client's certificate, and its common name is among `names` (empty: any name). Returns
- * null otherwise, or if they name nobody.
- * @throws ApiError 403 for headers of a proxy that can be read in two ways
+ * Reads the user from the `X-Remote-User`, `-Uid`, `-Group` and `-Extra-` headers. Returns null if there is no user
+ * name, or unless the client certificate is signed by the front proxy CA and has a common name in `names` (empty allows
+ * any).
+ * @throws ApiError 403 if the headers are ambiguous
  * @see kubernetes staging/src/k8s.io/apiserver/pkg/authentication/request/headerrequest
  */
 export function userInHeaders({ request, context }: Exchange, names: readonly string[]): User | null {
@@ -29,14 +29,15 @@ export function userInHeaders({ request, context }: Exchange, names: readonly st
   if (!request.headers.has("x-remote-user")) return null;
   const lines = headerLines(request.headers);
   if (lines === null) throw ambiguous("cannot be told apart");
-  const name = one(lines, "x-remote-user");
+  const name = singleValue(lines, "x-remote-user");
   if (name === "") return null;
-  const said = valuesOf(lines, "x-remote-group").filter((group) => group !== "");
-  const isSaid = name === anonymousName || said.includes(authenticatedGroup) || said.includes(unauthenticatedGroup);
+  const givenGroups = valuesOf(lines, "x-remote-group").filter((group) => group !== "");
+  const hasAuthGroup = name === anonymousName || givenGroups.includes(authenticatedGroup) ||
+    givenGroups.includes(unauthenticatedGroup);
   return {
     name,
-    uid: one(lines, "x-remote-uid"),
-    groups: isSaid ? said : [...said, authenticatedGroup],
+    uid: singleValue(lines, "x-remote-uid"),
+    groups: hasAuthGroup ? givenGroups : [...givenGroups, authenticatedGroup],
     extra: extraOf(lines),
   };
 }
@@ -54,8 +55,8 @@ function valuesOf(lines: readonly HeaderLine[], wanted: string): string[] {
   return lines.filter(([name]) => name.toLowerCase() === wanted).map(([, value]) => text(value));
 }
 
-/** Two names are one too many: a proxy that adds its own to what a client sent would let the client choose. */
-function one(lines: readonly HeaderLine[], wanted: string): string {
+/** Returns a header's only value. Duplicates are rejected because one may have been injected by the client. */
+function singleValue(lines: readonly HeaderLine[], wanted: string): string {
   const values = valuesOf(lines, wanted);
   if (values.length > 1) throw ambiguous(`come more than once (${wanted})`);
   return values[0] ?? "";
@@ -71,7 +72,7 @@ function ambiguous(why: string): Error {
   return forbidden({ group: "", resource: "" }, "", `the front proxy's headers ${why}`);
 }
 
-/** For everyone else: refused rather than ignored, so that nobody acts with rights that it did not expect. */
+/** Builds the 403 for identity headers from a non-proxy. Ignoring them would act as an unintended user. */
 export function refuseHeaders(): Error {
   const why = "X-Remote- headers are only taken from a front proxy, and this client is none";
   return forbidden({ group: "", resource: "" }, "", why);

@@ -10,43 +10,46 @@ import { type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
 interface Lookup {
   readonly tokens: ServiceAccountTokens;
   readonly clock: Clock;
-  /** Also what the caches have not heard of yet: an account may be as young as its token. */
+  /** Finds an object, falling back to the store because it may be too new to be in the cache. */
   find(info: ResourceInfo, namespace: string, name: string): Promise<Readonly<KubeObject> | null>;
-  /** Records a use of the token in that Secret. Never rejects. */
+  /** Records that the legacy token in the Secret was used. Never rejects. */
   noteUse(secret: Readonly<KubeObject>): Promise<void>;
 }
 
 /**
- * Tokens of ServiceAccounts. The signature is checked once and remembered for a while; that the account, and the pod it
- * is bound to, still exist is checked each time, so that deleting them ends the token.
+ * Authenticates ServiceAccount tokens. Signature checks are cached briefly. The account and the bound pod are looked up
+ * on every call, so deleting either revokes the token.
  */
 export function serviceAccountTokens(lookup: Lookup): TokenAuthenticator {
   const known = new Map<string, { at: number; wallAt: number; claims: TokenClaims | null }>();
   return async (token, audiences) => {
     const now = lookup.clock.monotonic();
-    // Asking for other audiences is TokenReview's, and rare: JSON tells every list apart from every token.
+    // Only TokenReviews use other audiences. Their JSON cache keys cannot collide with a valid token.
     const key = audiences.length === 1 && audiences[0] === lookup.tokens.issuer
       ? token
       : JSON.stringify([token, ...audiences]);
     let entry = known.get(key);
-    // The wall clock counts too, because a step of it changes which tokens are valid.
+    // Also compare wall-clock time, because a clock step changes which tokens are valid.
     const wallAt = lookup.clock.now();
     if (entry === undefined || Math.max(now - entry.at, Math.abs(wallAt - entry.wallAt)) > limits.tokenCacheMs) {
       entry = { at: now, wallAt, claims: await lookup.tokens.verify(token, wallAt, [...audiences]) };
-      // Oldest first: a Map remembers the order of insertion.
+      // Reinsert the entry so that the Map's first key is always the oldest.
       known.delete(key);
       known.set(key, entry);
       if (known.size > limits.tokenCacheEntries) known.delete(known.keys().next().value as string);
     }
     const { claims } = entry;
     if (claims === null) return null;
-    if (!(await stillHolds(lookup, claims))) throw new TokenError("service account token has been invalidated");
+    if (!(await boundObjectsExist(lookup, claims))) throw new TokenError("service account token has been invalidated");
     await checkLegacy(lookup, claims);
     return { user: claims.user, audiences: audiences.filter((it) => claims.audiences.includes(it)) };
   };
 }
 
-/** A use that is refused is noted too: it keeps the Secret from being deleted. @throws TokenError for a retired token */
+/**
+ * Records the use of a legacy token, even a rejected one, which keeps its Secret from being cleaned up.
+ * @throws TokenError if the token is marked invalid
+ */
 async function checkLegacy(
   { find, noteUse }: Lookup,
   { namespace, secret, serviceAccount }: TokenClaims,
@@ -61,8 +64,8 @@ async function checkLegacy(
   );
 }
 
-/** Whether the account, and what the token is bound to, still exist. */
-async function stillHolds({ find }: Lookup, claims: TokenClaims): Promise<boolean> {
+/** Returns whether the ServiceAccount and the object that the token is bound to still exist. */
+async function boundObjectsExist({ find }: Lookup, claims: TokenClaims): Promise<boolean> {
   const { namespace, serviceAccount, secret, node, user: { pod } } = claims;
   const uidOf = async (info: ResourceInfo, namespace: string, name: string) =>
     (await find(info, namespace, name))?.metadata?.uid;

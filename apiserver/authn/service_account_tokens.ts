@@ -20,9 +20,9 @@ export interface TokenRequest {
   /** Seconds since the epoch. */
   readonly issuedAt: number;
   readonly expiresAt: number;
-  /** When a token whose life was extended should have been replaced. */
+  /** For a token with an extended lifetime, the time by which it should have been refreshed. */
   readonly warnAfter?: number;
-  /** `jti` */
+  /** The `jti` claim. */
   readonly id: string;
 }
 
@@ -39,7 +39,7 @@ export interface TokenClaims {
 type Key = Awaited<ReturnType<typeof importPKCS8>>;
 type Algorithm = "ES256" | "RS256";
 
-/** Signs and verifies bound service account tokens (KEP-1205): JWTs with issuer, audiences, expiry and what they are bound to. */
+/** Signs and verifies bound service account tokens (KEP-1205). */
 export class ServiceAccountTokens {
   readonly #keys: ServiceAccountKeys;
   #signing: Promise<{ key: Key; algorithm: Algorithm }> | undefined;
@@ -84,9 +84,9 @@ export class ServiceAccountTokens {
   }
 
   /**
-   * Null for anything but a valid token of this cluster.
-   * @param now wall clock, ms
-   * @param audiences the token must be for one of them; by default for this API
+   * Returns the token's claims, or null unless it is a valid token of this cluster.
+   * @param now wall-clock time in ms
+   * @param audiences the token must have one of these; defaults to this API's audience
    */
   async verify(token: string, now: number, audiences = [this.#keys.issuer]): Promise<TokenClaims | null> {
     this.#verifying ??= importWith(importSPKI, this.#keys.publicKeyPem);
@@ -134,7 +134,7 @@ function referenceOf(claim: unknown): { name: string; uid: string } | undefined 
   return name === "" ? undefined : { name, uid: text(dig(claim, "uid")) };
 }
 
-/** The key's own kind decides the algorithm: a P-256 key signs ES256, an RSA key RS256. */
+/** Imports a key and detects its algorithm: ES256 for P-256, RS256 for RSA. */
 async function importWith(
   from: (pem: string, algorithm: string) => Promise<Key>,
   pem: string,
@@ -157,8 +157,8 @@ async function publicJwk(pem: string): Promise<PublicJwk> {
   return { ...await exportJWK(key), alg: algorithm, kid: await keyId(pem), use: "sig" };
 }
 
-/** Upstream's: the SHA-256 of the key's DER form, in base64url without padding. */
+/** Computes the key ID as upstream does: the unpadded base64url SHA-256 of the DER key. */
 async function keyId(pem: string): Promise<string> {
-  const der = Uint8Array.fromBase64(pem.replace(/-----[^-]+-----|\s/g, "")); // As lenient as the import of the key.
+  const der = Uint8Array.fromBase64(pem.replace(/-----[^-]+-----|\s/g, "")); // Parses as leniently as the key import.
   return encodeBase64Url(new Uint8Array(await crypto.subtle.digest("SHA-256", der)));
 }

@@ -7,7 +7,7 @@ export interface StaticToken {
   readonly user: User;
 }
 
-/** --token-auth-file: `token,user,uid,"group1,group2"` a line. @throws Error naming the line */
+/** Parses a --token-auth-file, whose lines are `token,user,uid,"group1,group2"`. @throws Error */
 export function parseTokenFile(file: string): StaticToken[] {
   return file.split("\n").flatMap((line, at) => {
     if (line.trim() === "" || line.startsWith("#")) return [];
@@ -21,7 +21,7 @@ export function parseTokenFile(file: string): StaticToken[] {
   });
 }
 
-/** Tokens that never end, for trying things out. */
+/** Authenticates static tokens. They never expire and are meant for testing. */
 export function staticTokens(tokens: readonly StaticToken[]): TokenAuthenticator {
   return (token, audiences) => {
     const found = tokens.find((each) => equalSecret(each.token, token));

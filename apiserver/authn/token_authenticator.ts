@@ -6,18 +6,21 @@ export interface Authenticated {
   readonly audiences: readonly string[];
 }
 
-/** The token is of this kind, and why it proves nothing (any more). */
+/** The token was recognized but is invalid; the message gives the reason. */
 export class TokenError extends Error {
   override readonly name = "TokenError";
 }
 
 /**
- * Null: the token is none of this kind, or proves nothing. @param audiences the token must be for one of them; kinds of
- * tokens that name none are for whoever asks @throws TokenError, or whatever kept it from finding out
+ * Authenticates a bearer token. Resolves to null if the token is unrecognized or invalid.
+ * @param audiences the token must have one of these, unless its type has no audiences
+ * @throws TokenError, or any error that prevented verification
  */
 export type TokenAuthenticator = (token: string, audiences: readonly string[]) => Promise<Authenticated | null>;
 
-/** The first that knows the token. One that fails is passed over when a later one knows it, else its failure is thrown. */
+/**
+ * Tries the authenticators in order and returns the first success. If none succeeds, throws the first error, if any.
+ */
 export function firstOf(authenticators: readonly TokenAuthenticator[]): TokenAuthenticator {
   return async (token, audiences) => {
     let failure: unknown;

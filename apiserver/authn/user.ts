@@ -7,7 +7,7 @@ export interface User {
   readonly groups: readonly string[];
   /** Further attributes from the credential, by key. */
   readonly extra?: Readonly<Record<string, readonly string[]>>;
-  /** For a service account's token: the pod it was made for. */
+  /** The pod that a service account token is bound to. */
   readonly pod?: { readonly namespace: string; readonly name: string; readonly uid: string };
 }
 
@@ -20,7 +20,7 @@ export const anonymous: User = { name: anonymousName, uid: "", groups: [unauthen
 /** The server makes its own requests as this user. */
 export const loopbackUser: User = { name: "system:apiserver", uid: "", groups: ["system:masters"] };
 
-/** The subject of a certificate that the cluster CA signed: CN is the name, each O a group. */
+/** Maps a client certificate to a user: CN is the name, and each O is a group. */
 export function userOfCertificate(peer: PeerIdentity): User | null {
   if (peer.commonName === "") return null;
   const user = { name: peer.commonName, uid: "", groups: [...peer.organizations, authenticatedGroup] };
@@ -32,7 +32,7 @@ export function userOfCertificate(peer: PeerIdentity): User | null {
 export interface TokenBinding {
   readonly pod?: { readonly name: string; readonly uid: string };
   readonly node?: { readonly name: string; readonly uid: string };
-  /** `jti`; "" for none. */
+  /** The `jti` claim, or "" if there is none. */
   readonly id: string;
 }
 
@@ -61,14 +61,14 @@ const extraPrefix = "authentication.kubernetes.io/";
 
 const nodePrefix = "system:node:";
 
-/** The Node that a kubelet's identity stands for; null for everyone else. */
+/** Returns the node name if the user is a kubelet, or null otherwise. */
 export function nodeOfUser(user: User): string | null {
   if (!user.name.startsWith(nodePrefix) || !user.groups.includes("system:nodes")) return null;
   const node = user.name.slice(nodePrefix.length);
   return node === "" ? null : node;
 }
 
-/** As authentication.k8s.io/v1 UserInfo has it: each field is left out where it is empty. */
+/** Converts a user to an authentication.k8s.io/v1 UserInfo, omitting empty fields. */
 export function userInfo({ name, uid, groups, extra = {} }: User) {
   return {
     ...(name === "" ? {} : { username: name }),

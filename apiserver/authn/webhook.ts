@@ -9,11 +9,11 @@ import { authenticatedGroup } from "./user.ts";
 
 export interface TokenWebhook {
   readonly url: string;
-  /** The roots to trust, PEM. */
+  /** The PEM CA bundle. */
   readonly ca: string | undefined;
 }
 
-/** A kubeconfig, decoded: its first cluster is the service. @throws Error */
+/** Reads the webhook's URL and CA from the first cluster of a decoded kubeconfig. @throws Error */
 export function parseTokenWebhook(value: unknown): TokenWebhook {
   const cluster = dig(items(dig(value, "clusters"))[0], "cluster");
   const url = text(dig(cluster, "server"));
@@ -27,8 +27,8 @@ export function parseTokenWebhook(value: unknown): TokenWebhook {
 }
 
 /**
- * Tokens that a service of somebody else knows, asked by TokenReview (authentication.k8s.io/v1). Its answers are remembered
- * for two minutes, a yes as a no (--authentication-token-webhook-cache-ttl).
+ * Authenticates tokens by sending a TokenReview to a webhook. Positive and negative results are cached for two minutes
+ * (--authentication-token-webhook-cache-ttl).
  */
 export function webhookTokens(
   webhook: TokenWebhook,
@@ -40,7 +40,7 @@ export function webhookTokens(
     const now = clock.monotonic();
     const entry = known.get(key);
     if (entry !== undefined && now - entry.at < limits.webhookTokenMs) return entry.proof;
-    const proof = await ask(webhook, token, audiences, { post, timers });
+    const proof = await requestTokenReview(webhook, token, audiences, { post, timers });
     known.delete(key);
     known.set(key, { at: now, proof });
     if (known.size > limits.tokenCacheEntries) known.delete(known.keys().next().value as string);
@@ -48,7 +48,7 @@ export function webhookTokens(
   };
 }
 
-async function ask(
+async function requestTokenReview(
   webhook: TokenWebhook,
   token: string,
   audiences: readonly string[],
@@ -73,9 +73,11 @@ async function ask(
   const user = dig(status, "user");
   const name = text(dig(user, "username"));
   if (name === "") throw new TokenError("the token webhook names no user");
-  // A webhook that says nothing of audiences speaks of this API.
-  const said = texts(dig(status, "audiences"));
-  const shared = said.length === 0 ? [...audiences] : audiences.filter((it) => said.includes(it));
+  // A response without audiences is valid for all requested audiences.
+  const returnedAudiences = texts(dig(status, "audiences"));
+  const shared = returnedAudiences.length === 0
+    ? [...audiences]
+    : audiences.filter((it) => returnedAudiences.includes(it));
   if (shared.length === 0) return null;
   const extra = dig(user, "extra");
   const groups = texts(dig(user, "groups"));

@@ -4,9 +4,9 @@ const name = "sec-websocket-protocol";
 const prefix = "base64url.bearer.authorization.k8s.io.";
 
 /**
- * A browser cannot set headers on a WebSocket, so its bearer token may travel as one of the subprotocols that it offers,
- * `base64url.bearer.authorization.k8s.io.TOKEN`, beside at least one that can be agreed on (kubernetes/kubernetes #47740).
- * @return null: there is none; "": there is one that cannot be read, or the wrong number of them
+ * Reads a bearer token from the subprotocol `base64url.bearer.authorization.k8s.io.TOKEN`, which browsers use because
+ * they cannot set WebSocket headers (kubernetes/kubernetes #47740).
+ * @return null if there is no token; "" if it is malformed, repeated, or the only subprotocol offered
  */
 export function webSocketToken(headers: Headers): string | null {
   if (headers.get("upgrade")?.toLowerCase() !== "websocket") return null;
@@ -24,12 +24,12 @@ export function webSocketToken(headers: Headers): string | null {
   }
 }
 
-/** The subprotocols that are offered, without the token: it is for no message. */
+/** Returns the offered subprotocols without the token, so that they are safe to put in error messages. */
 export function offeredProtocols(headers: Headers): string[] {
   return protocolsOf(headers).filter((it) => !it.startsWith(prefix));
 }
 
-/** Takes the token out of what is handed on: to no kubelet, container or log. */
+/** Removes the token from the headers so that it does not reach a kubelet, container or log. */
 export function dropWebSocketToken(headers: Headers): void {
   if (headers.get(name)?.includes(prefix) === true) headers.set(name, offeredProtocols(headers).join(", "));
 }

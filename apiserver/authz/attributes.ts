@@ -28,7 +28,7 @@ export function attributesOf(info: RequestInfo): Attributes {
   }
   const { verb, group, resource, subresource, namespace } = target;
   const fields = equalities(info.query.get("fieldSelector") ?? "");
-  // Only a list or a watch is narrowed to the name: a create with such a selector may have any.
+  // Only list and watch take the name from the selector. Other verbs, such as create, are not limited by it.
   const selected = verb === "list" || verb === "watch" ? fields["metadata.name"] ?? "" : "";
   return { kind: "resource", verb, group, resource, subresource, namespace, name: target.name || selected, fields };
 }
@@ -44,7 +44,7 @@ export function attributesOn(
   return { kind: "resource", verb, group, resource, subresource, namespace, name, fields: {} };
 }
 
-/** `a=b,c==d,e!=f` -> {a: b, c: d}. Malformed selectors are refused later; here they grant nothing. */
+/** Returns a field selector's equality terms: `a=b,c==d,e!=f` gives {a: b, c: d}. A malformed one gives {}. */
 export function equalities(selector: string): Record<string, string> {
   const found: Record<string, string> = Object.create(null);
   try {
@@ -55,7 +55,7 @@ export function equalities(selector: string): Record<string, string> {
   return found;
 }
 
-/** Upstream's sentence after "is forbidden: ". */
+/** Formats the part of upstream's 403 message that follows "is forbidden: ". */
 export function deniedText(user: string, it: Attributes): string {
   if (it.kind === "path") return `User "${user}" cannot ${it.verb} path "${it.path}"`;
   const resource = it.subresource === "" ? it.resource : `${it.resource}/${it.subresource}`;
@@ -66,6 +66,6 @@ export function deniedText(user: string, it: Attributes): string {
 /** An authorizer's result. Authorizers here only grant, so `allowed: false` means "no opinion". */
 export interface Decision {
   readonly allowed: boolean;
-  /** In upstream's words, or "". After a refusal it is appended to the message of the 403. */
+  /** The reason in upstream's wording, or "". For a denial, it is appended to the 403 message. */
   readonly reason: string;
 }

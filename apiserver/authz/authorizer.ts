@@ -19,7 +19,7 @@ export interface AuthorizerDeps {
   readonly isHub?: boolean | undefined;
 }
 
-/** Decides from the watch cache. Until the default roles are there, a refusal by role means nothing yet. */
+/** Authorizes requests from the watch cache. An RBAC denial is not final until the default roles are loaded. */
 export class Authorizer {
   readonly #view: NodeView;
   readonly #roles: PolicyView;
@@ -58,7 +58,7 @@ export class Authorizer {
     for (const resolve of this.#waiting.splice(0)) resolve(true);
   }
 
-  /** Whether the roles are loaded, waiting for them a while. */
+  /** Waits for the roles to load. Resolves to false on timeout or shutdown. */
   whenLoaded(): Promise<boolean> {
     if (this.#loaded) return Promise.resolve(true);
     return new Promise((resolve) => {
@@ -74,7 +74,7 @@ export class Authorizer {
     });
   }
 
-  /** Lets those go who wait. */
+  /** Resolves all pending `whenLoaded` calls with false. */
   stop(): void {
     for (const resolve of this.#waiting.splice(0)) resolve(false);
   }

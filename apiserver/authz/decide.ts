@@ -3,7 +3,7 @@ import type { Attributes, Decision } from "./attributes.ts";
 import { decideNode, type NodeView } from "./node.ts";
 import { decideRbac, type Policy } from "./rbac.ts";
 
-/** Members may do everything, whatever the roles say. */
+/** Members of this group bypass RBAC and may do everything. */
 export const superusers = "system:masters";
 
 const allow: Decision = { allowed: true, reason: "" };

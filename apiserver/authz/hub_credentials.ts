@@ -1,6 +1,6 @@
 /**
- * On a federation's hub, only a user who may update Clusters reaches the members' credentials. That right is no greater: it lets
- * its holder send a member's token to another address.
+ * On a federation hub, reading member credentials requires permission to update Clusters. That permission already
+ * exposes them, since its holder can redirect a member's token to another address.
  */
 import { credentialsNamespace } from "../../api/federation.ts";
 import { type Attributes, attributesOn, type Decision } from "./attributes.ts";
@@ -30,7 +30,10 @@ export function isForAllSecrets(it: Attributes): boolean {
   return it.kind === "resource" && it.group === "" && it.resource === "secrets" && it.namespace === "";
 }
 
-/** Narrows a request for the Secrets of all namespaces. The client's selector comes last, where it cannot escape a comma. */
+/**
+ * Excludes the guarded namespaces from an all-namespaces request for Secrets. The client's selector goes last so that a
+ * trailing backslash cannot escape a separator.
+ */
 export function leaveOutCredentials(query: URLSearchParams): void {
   const terms = [...guardedNamespaces.map((name) => `metadata.namespace!=${name}`), query.get("fieldSelector") ?? ""];
   query.set("fieldSelector", terms.filter((term) => term !== "").join(","));

@@ -3,7 +3,7 @@ import type { User } from "../authn/user.ts";
 import { type Attributes, type Decision, deniedText } from "./attributes.ts";
 import type { Authorizer } from "./authorizer.ts";
 
-/** A server that is starting does not know its roles yet: that is no reason to refuse. @throws ApiError 503 */
+/** Authorizes a request, waiting during startup for the roles to load before denying it. @throws ApiError 503 */
 export async function decideLoaded(authorizer: Authorizer, user: User, attributes: Attributes): Promise<Decision> {
   const decision = authorizer.decide(user, attributes);
   if (decision.allowed) return decision;
@@ -11,7 +11,7 @@ export async function decideLoaded(authorizer: Authorizer, user: User, attribute
   return authorizer.decide(user, attributes);
 }
 
-/** The 403, in upstream's words. */
+/** Builds the 403 error with upstream's message. */
 export function denied(user: User, attributes: Attributes, reason: string): ApiError {
   const sentence = deniedText(user.name, attributes);
   const text = reason === "" ? sentence : `${sentence}: ${reason}`;

@@ -11,11 +11,11 @@ export type NodeResource =
   | "serviceaccounts"
   | "volumeattachments";
 
-/** The facts about pods and the objects they refer to, as the Node authorizer needs them. */
+/** The relationships between nodes, pods and referenced objects that the Node authorizer queries. */
 export interface NodeView {
-  /** spec.nodeName of a pod; "" when it is bound to none; undefined when there is no such pod. */
+  /** Returns a pod's spec.nodeName, "" if it is unbound, or undefined if the pod does not exist. */
   podNode(namespace: string, name: string): string | undefined;
-  /** Does a pod bound to `node` lead to this object, or is it of this node itself? */
+  /** Returns whether the object belongs to `node` or is referenced by a pod bound to it. */
   nodeUses(node: string, resource: NodeResource, namespace: string, name: string): boolean;
 }
 
@@ -27,12 +27,12 @@ const reads: readonly string[] = ["get", "list", "watch"];
 const ownWrites: readonly string[] = ["create", "delete", "get", "patch", "update"];
 
 /**
- * The Node authorizer's rules (plugin/pkg/auth/authorizer/node): a kubelet sees its own Node, its own pods and what those
- * refer to, and writes its own Node, Lease, CSINode, pod statuses and mirrors of its static pods. What depends on bodies is
- * in admission/node_restriction.ts.
+ * Implements the Node authorizer (plugin/pkg/auth/authorizer/node). A kubelet reads its own Node, its pods and the
+ * objects they reference, and writes its own Node, Lease, CSINode, pod statuses and mirror pods. Checks that need the
+ * request body are in admission/node_restriction.ts.
  */
 export function decideNode(node: string, it: ResourceAttributes, view: NodeView): Decision {
-  // A custom resource may be called like one of ours.
+  // Check the API group, because a custom resource may have the same name as a built-in one.
   if (groupOf[it.resource]?.includes(it.group) !== true) return deny;
   const resource = it.subresource === "" ? it.resource : `${it.resource}/${it.subresource}`;
   switch (resource) {
@@ -43,47 +43,49 @@ export function decideNode(node: string, it: ResourceAttributes, view: NodeView)
     case "leases":
       return decideLease(node, it);
     case "csinodes":
-      if (!ownWrites.includes(it.verb)) return no("can only get, create, update, patch, or delete a CSINode");
+      if (!ownWrites.includes(it.verb)) return denyWith("can only get, create, update, patch, or delete a CSINode");
       if (it.verb === "create" || it.name === node) return allow;
-      return no("can only access CSINode with the same name as the requesting node");
+      return denyWith("can only access CSINode with the same name as the requesting node");
     case "pods":
       return decidePods(node, it, view);
     case "pods/status":
       return it.verb === "update" || it.verb === "patch" ? boundHere(node, it, view) : deny;
     case "secrets":
     case "configmaps":
-      if (!reads.includes(it.verb)) return no("can only read resources of this type");
+      if (!reads.includes(it.verb)) return denyWith("can only read resources of this type");
       return related(node, it, view, resource);
     case "persistentvolumeclaims":
     case "persistentvolumes":
     case "resourceclaims":
     case "volumeattachments":
-      if (it.verb !== "get") return no("can only get individual resources of this type");
+      if (it.verb !== "get") return denyWith("can only get individual resources of this type");
       return related(node, it, view, resource);
     case "persistentvolumeclaims/status":
-      if (it.verb !== "update" && it.verb !== "patch") return no("can only get/update/patch this type");
+      if (it.verb !== "update" && it.verb !== "patch") return denyWith("can only get/update/patch this type");
       return related(node, it, view, "persistentvolumeclaims");
     case "podcertificaterequests":
-      // Admission looks into a new one.
+      // Admission checks the contents of a new request.
       if (it.verb === "create" || (["list", "watch"].includes(it.verb) && it.fields["spec.nodeName"] === node)) {
         return allow;
       }
-      return no("can only create podcertificaterequests, and list/watch them with nodeName field selector");
+      return denyWith("can only create podcertificaterequests, and list/watch them with nodeName field selector");
     case "resourceslices":
       return decideSlice(node, it, view);
     case "serviceaccounts":
       return it.verb === "get" ? related(node, it, view, "serviceaccounts") : deny;
     case "serviceaccounts/token":
-      if (it.verb !== "create" || it.name === "") return no("can only create tokens for individual service accounts");
+      if (it.verb !== "create" || it.name === "") {
+        return denyWith("can only create tokens for individual service accounts");
+      }
       return related(node, it, view, "serviceaccounts");
   }
-  return uniform[resource]?.includes(it.verb) === true ? allow : deny;
+  return unconditionalVerbs[resource]?.includes(it.verb) === true ? allow : deny;
 }
 
 const core: readonly string[] = [""];
 const storage: readonly string[] = ["storage.k8s.io"];
 
-/** The groups of what a kubelet may have to do with. */
+/** The API groups of each resource that a kubelet may access. */
 const groupOf: Readonly<Record<string, readonly string[]>> = {
   certificatesigningrequests: ["certificates.k8s.io"],
   clustertrustbundles: ["certificates.k8s.io"],
@@ -111,7 +113,7 @@ const groupOf: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Every kubelet has these verbs on every object of the resource. */
-const uniform: Readonly<Record<string, readonly string[]>> = {
+const unconditionalVerbs: Readonly<Record<string, readonly string[]>> = {
   certificatesigningrequests: ["create", ...reads],
   clustertrustbundles: reads,
   csidrivers: reads,
@@ -125,7 +127,7 @@ const uniform: Readonly<Record<string, readonly string[]>> = {
   tokenreviews: ["create"],
 };
 
-function no(reason: string): Decision {
+function denyWith(reason: string): Decision {
   return { allowed: false, reason };
 }
 
@@ -140,25 +142,25 @@ function decideOwnNode(node: string, it: ResourceAttributes): Decision {
     case "list":
     case "watch":
       if (it.name === node) return allow;
-      if (it.name === "") return no(`node '${node}' cannot read all nodes, only its own Node object`);
-      return no(`node '${node}' cannot read '${it.name}', only its own Node object`);
+      if (it.name === "") return denyWith(`node '${node}' cannot read all nodes, only its own Node object`);
+      return denyWith(`node '${node}' cannot read '${it.name}', only its own Node object`);
     default:
       return deny;
   }
 }
 
 function ownName(node: string, it: ResourceAttributes): Decision {
-  return it.name === node ? allow : no(`node "${node}" cannot modify node "${it.name}"`);
+  return it.name === node ? allow : denyWith(`node "${node}" cannot modify node "${it.name}"`);
 }
 
 function decideLease(node: string, it: ResourceAttributes): Decision {
-  if (!ownWrites.includes(it.verb)) return no("can only get, create, update, patch, or delete a node lease");
+  if (!ownWrites.includes(it.verb)) return denyWith("can only get, create, update, patch, or delete a node lease");
   if (it.namespace !== "kube-node-lease") {
-    return no(`can only access leases in the "kube-node-lease" system namespace`);
+    return denyWith(`can only access leases in the "kube-node-lease" system namespace`);
   }
-  // The name of a new one is in its body: admission looks there.
+  // On create, the name is in the body, so admission checks it.
   if (it.verb === "create" || it.name === node) return allow;
-  return no("can only access node lease with the same name as the requesting node");
+  return denyWith("can only access node lease with the same name as the requesting node");
 }
 
 function decidePods(node: string, it: ResourceAttributes, view: NodeView): Decision {
@@ -167,9 +169,9 @@ function decidePods(node: string, it: ResourceAttributes, view: NodeView): Decis
     case "watch":
       return it.fields["spec.nodeName"] === node || (it.name !== "" && view.podNode(it.namespace, it.name) === node)
         ? allow
-        : no("can only list/watch pods with spec.nodeName field selector");
+        : denyWith("can only list/watch pods with spec.nodeName field selector");
     case "create":
-      // Mirrors of its static pods alone: admission looks into them.
+      // Admission restricts this to mirror pods.
       return allow;
     case "get":
     case "delete":
@@ -187,23 +189,23 @@ function decideSlice(node: string, it: ResourceAttributes, view: NodeView): Deci
     case "watch":
     case "deletecollection":
       if (it.fields["spec.nodeName"] === node) return allow;
-      return no("can only list/watch/deletecollection resourceslices with nodeName field selector");
+      return denyWith("can only list/watch/deletecollection resourceslices with nodeName field selector");
     default:
       return related(node, it, view, "resourceslices");
   }
 }
 
 function unrelated(node: string): Decision {
-  return no(`no relationship found between node '${node}' and this object`);
+  return denyWith(`no relationship found between node '${node}' and this object`);
 }
 
 function boundHere(node: string, it: ResourceAttributes, view: NodeView): Decision {
   const bound = view.podNode(it.namespace, it.name);
-  // A pod that is gone is nobody's secret: the registry answers 404, which the kubelet needs to hear.
+  // Allow access to a missing pod, so that the kubelet gets the 404 that it relies on.
   return bound === undefined || bound === node ? allow : unrelated(node);
 }
 
 function related(node: string, it: ResourceAttributes, view: NodeView, resource: NodeResource): Decision {
-  if (it.name === "") return no("No Object name found");
+  if (it.name === "") return denyWith("No Object name found");
   return view.nodeUses(node, resource, it.namespace, it.name) ? allow : unrelated(node);
 }

@@ -12,7 +12,7 @@ import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import type { NodeResource, NodeView } from "./node.ts";
 
-/** Answers from the watch cache. A kubelet that is a moment ahead of the cache is refused once and tries again. */
+/** Builds a NodeView on the watch cache. If the cache lags, a kubelet is denied and retries. */
 export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeView {
   const pods = cacheOf(podsInfo);
 
@@ -29,7 +29,7 @@ export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeVi
     return cached === undefined ? undefined : parseCached(cached);
   };
 
-  /** The Secrets that a CSI volume names for the node's calls, not those for its controller's. */
+  /** Returns whether a CSI volume used on the node references the Secret for a node (not controller) operation. */
   function isUsedByVolume(node: string, namespace: string, name: string): boolean {
     return cacheOf(persistentVolumes).list("").map(parseCached).some((volume) =>
       ["nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef"].some((field) => {

@@ -16,7 +16,7 @@ export function rulesOf(object: unknown): PolicyRule[] {
   });
 }
 
-/** A RoleBinding or ClusterRoleBinding object. */
+/** Extracts the Binding from a RoleBinding or ClusterRoleBinding object. */
 export function bindingOf(object: unknown): Binding {
   return {
     namespace: text(dig(object, "metadata", "namespace")),
@@ -29,7 +29,7 @@ export function bindingOf(object: unknown): Binding {
   };
 }
 
-/** A rule as objects hold it: empty lists left out. */
+/** Converts a rule to its API representation, omitting empty lists other than `verbs`. */
 export function ruleObject(rule: PolicyRule): Record<string, readonly string[]> {
   const { apiGroups, resources, resourceNames, nonResourceURLs, verbs } = rule;
   const lists = { apiGroups, nonResourceURLs, resourceNames, resources, verbs };

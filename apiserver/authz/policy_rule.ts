@@ -1,19 +1,19 @@
 import { compareStrings, quote } from "../../api/go_text.ts";
 import type { Attributes } from "./attributes.ts";
 
-/** One PolicyRule of rbac.authorization.k8s.io/v1, absent lists empty. */
+/** An rbac.authorization.k8s.io/v1 PolicyRule, with missing lists normalized to empty ones. */
 export interface PolicyRule {
   readonly verbs: readonly string[];
   readonly apiGroups: readonly string[];
-  /** `pods`, `pods/log`, `*`, or a sub-resource of anything: `*` + `/scale`. */
+  /** Each entry is like `pods`, `pods/log` or `*`. A `*` before `/scale` matches that subresource everywhere. */
   readonly resources: readonly string[];
-  /** Empty: every name. */
+  /** An empty list matches every name. */
   readonly resourceNames: readonly string[];
   /** `*`, a path, or a prefix that ends in `*`. */
   readonly nonResourceURLs: readonly string[];
 }
 
-/** Whether the rule grants what is asked. @see kubernetes pkg/apis/rbac/v1/evaluation_helpers.go */
+/** Returns whether the rule allows the request. @see kubernetes pkg/apis/rbac/v1/evaluation_helpers.go */
 export function ruleAllows(rule: PolicyRule, it: Attributes): boolean {
   if (!hasOrAll(rule.verbs, it.verb)) return false;
   if (it.kind === "path") return rule.nonResourceURLs.some((url) => urlCovers(url, it.path));
@@ -42,11 +42,11 @@ function urlCovers(granted: string, path: string): boolean {
  * @see kubernetes component-helpers/auth/rbac/validation/policy_comparator.go
  */
 export function missingRules(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
-  return wanted.flatMap(pieces).filter((piece) => !held.some((rule) => covers(rule, piece)));
+  return wanted.flatMap(splitRule).filter((piece) => !held.some((rule) => covers(rule, piece)));
 }
 
-/** A rule as rules of one group, resource, verb and name, or of one URL and verb, each. */
-function pieces(rule: PolicyRule): PolicyRule[] {
+/** Splits a rule into rules with a single group, resource, verb and name, or a single URL and verb. */
+function splitRule(rule: PolicyRule): PolicyRule[] {
   const found: PolicyRule[] = [];
   const names = rule.resourceNames.length === 0 ? [[]] : rule.resourceNames.map((name) => [name]);
   for (const group of rule.apiGroups) {
@@ -66,7 +66,7 @@ function pieces(rule: PolicyRule): PolicyRule[] {
   return found;
 }
 
-/** Unlike a request, a piece may itself say `*`: then only `*` covers it. */
+/** Returns whether `held` covers a single-permission rule. A `*` in `piece` is covered only by `*`. */
 function covers(held: PolicyRule, piece: PolicyRule): boolean {
   return piece.verbs.every((verb) => hasOrAll(held.verbs, verb)) &&
     piece.apiGroups.every((group) => hasOrAll(held.apiGroups, group)) &&
@@ -82,7 +82,7 @@ function resourceCovers(held: readonly string[], resource: string): boolean {
   return slash >= 0 && held.includes(`*/${resource.slice(slash + 1)}`);
 }
 
-/** Pieces that differ in their verbs alone, put together again: what an error lists. */
+/** Merges rules that differ only in their verbs, to shorten error messages. */
 export function compactRules(rules: readonly PolicyRule[]): PolicyRule[] {
   const simple = new Map<string, PolicyRule & { verbs: string[] }>();
   const found: PolicyRule[] = [];
@@ -119,12 +119,12 @@ function ruleText(rule: PolicyRule): string {
   return `{${parts.join(", ")}}`;
 }
 
-/** Go's `%q` of a list. */
+/** Formats a list like Go's `%q`. */
 function quotedList(list: readonly string[]): string {
   return `[${list.map(quote).join(" ")}]`;
 }
 
-/** Upstream's sentence for a grant beyond the granter's own rights. @param missing not empty */
+/** Formats upstream's privilege escalation error. `missing` must not be empty. */
 export function escalationText(user: string, groups: readonly string[], missing: readonly PolicyRule[]): string {
   const lines = [...new Set(compactRules(missing).map(ruleText))].sort(compareStrings);
   return `user ${quote(user)} (groups=${quotedList(groups)}) is attempting to grant RBAC permissions not currently ` +

@@ -14,15 +14,15 @@ import {
 import type { RuleTable } from "./rbac.ts";
 
 /**
- * The watch cache's roles and bindings, ready for decisions. A part is made anew when one of its objects has changed,
- * and each object is parsed once a change. While the cache loads, what was known before still holds.
+ * Indexes the cached roles and bindings for authorization. Each index is rebuilt when its objects change, reparsing
+ * only the changed ones. While the cache reloads, the previous policy stays in effect.
  */
 export class PolicyView {
   readonly #synced: () => boolean;
-  readonly #roles: Part<readonly PolicyRule[], RuleTable>;
-  readonly #clusterRoles: Part<readonly PolicyRule[], RuleTable>;
-  readonly #roleBindings: Part<Binding, BindingIndex>;
-  readonly #clusterRoleBindings: Part<Binding, BindingIndex>;
+  readonly #roles: DerivedView<readonly PolicyRule[], RuleTable>;
+  readonly #clusterRoles: DerivedView<readonly PolicyRule[], RuleTable>;
+  readonly #roleBindings: DerivedView<Binding, BindingIndex>;
+  readonly #clusterRoleBindings: DerivedView<Binding, BindingIndex>;
   #policy = emptyPolicy;
 
   constructor(cacheOf: (info: ResourceInfo) => ResourceCache, synced: () => boolean) {
@@ -32,18 +32,18 @@ export class PolicyView {
     const table =
       (keyOf: (object: CachedObject) => string) => (all: Iterable<readonly [CachedObject, readonly PolicyRule[]]>) =>
         new Map([...all].map(([object, rules]) => [keyOf(object), rules]));
-    this.#roles = new Part<readonly PolicyRule[], RuleTable>(
+    this.#roles = new DerivedView<readonly PolicyRule[], RuleTable>(
       cacheOf(roles),
       rulesOf,
       table((it) => `${it.namespace}/${it.name}`),
     );
-    this.#clusterRoles = new Part<readonly PolicyRule[], RuleTable>(
+    this.#clusterRoles = new DerivedView<readonly PolicyRule[], RuleTable>(
       cacheOf(clusterRoles),
       rulesOf,
       table((it) => it.name),
     );
-    this.#roleBindings = new Part(cacheOf(roleBindings), bindingOf, index);
-    this.#clusterRoleBindings = new Part(cacheOf(clusterRoleBindings), bindingOf, index);
+    this.#roleBindings = new DerivedView(cacheOf(roleBindings), bindingOf, index);
+    this.#clusterRoleBindings = new DerivedView(cacheOf(clusterRoleBindings), bindingOf, index);
   }
 
   get policy(): Policy {
@@ -62,7 +62,7 @@ export class PolicyView {
 }
 
 /** Caches a value that is derived from one resource's objects. */
-class Part<Parsed, Derived> {
+class DerivedView<Parsed, Derived> {
   readonly #cache: ResourceCache;
   readonly #parse: (object: unknown) => Parsed;
   readonly #derive: (all: Iterable<readonly [CachedObject, Parsed]>) => Derived;
@@ -85,7 +85,7 @@ class Part<Parsed, Derived> {
     const { changedAt, size } = this.#cache;
     if (this.#derived !== undefined && changedAt === this.#changedAt && size === this.#size) return this.#derived;
     const parsed = new Map<CachedObject, Parsed>();
-    // A cached object is immutable: what it was parsed to stays true.
+    // Cached objects are immutable, so earlier parse results can be reused.
     for (const object of this.#cache.list("")) {
       parsed.set(object, this.#parsed.get(object) ?? this.#parse(parseCached(object)));
     }

@@ -4,10 +4,10 @@ import type { Attributes, Decision } from "./attributes.ts";
 import { type PolicyRule, ruleAllows } from "./policy_rule.ts";
 
 export interface Subject {
-  /** `User`, `Group` or `ServiceAccount`; others match nobody. */
+  /** `User`, `Group` or `ServiceAccount`. Other kinds never match. */
   readonly kind: string;
   readonly name: string;
-  /** The namespace of a ServiceAccount; "" stands for the binding's own. */
+  /** The namespace of a ServiceAccount; "" means the binding's namespace. */
   readonly namespace: string;
 }
 
@@ -24,7 +24,7 @@ export interface Binding {
   readonly subjects: readonly Subject[];
 }
 
-/** A binding under one of its subjects. */
+/** An index entry that pairs a binding with one of its subjects. */
 interface Grant {
   readonly order: number;
   readonly binding: Binding;
@@ -39,7 +39,7 @@ export type BindingIndex = ReadonlyMap<string, Grants>;
 /** Rules by `namespace/name` for Roles, by name for ClusterRoles. */
 export type RuleTable = ReadonlyMap<string, readonly PolicyRule[]>;
 
-/** Everything that RBAC decides on. Each part may be replaced by itself when its objects change. */
+/** The roles and bindings that RBAC evaluates. Each field is replaced independently when its objects change. */
 export interface Policy {
   readonly roles: RuleTable;
   readonly clusterRoles: RuleTable;
@@ -54,7 +54,7 @@ export const emptyPolicy: Policy = {
   clusterRoleBindings: new Map(),
 };
 
-/** @param bindings in the order in which they are to be asked */
+/** Indexes bindings by namespace and subject. `bindings` must be in evaluation order. */
 export function indexBindings(bindings: readonly Binding[]): BindingIndex {
   const index = new Map<string, Map<string, Grant[]>>();
   for (const [order, binding] of bindings.entries()) {
@@ -83,7 +83,7 @@ function keyOfSubject(subject: Subject, bindingNamespace: string): string | null
   }
 }
 
-/** Cluster-wide bindings first, then those of the request's namespace; the first rule that fits decides. */
+/** Checks ClusterRoleBindings, then the namespace's RoleBindings, and allows on the first matching rule. */
 export function decideRbac(policy: Policy, user: User, it: Attributes): Decision {
   const missing: string[] = [];
   for (const grant of grantsOf(policy, user, it.kind === "resource" ? it.namespace : "")) {
@@ -98,11 +98,11 @@ export function decideRbac(policy: Policy, user: User, it: Attributes): Decision
 
 export interface ResolvedRules {
   readonly rules: readonly PolicyRule[];
-  /** The roles that were bound and not found, in upstream's words; "" for none. */
+  /** The error message for bound roles that do not exist, or "". */
   readonly error: string;
 }
 
-/** Every rule that holds for the user in the namespace. */
+/** Returns all rules granted to the user in the namespace. */
 export function rulesFor(policy: Policy, user: User, namespace: string): ResolvedRules {
   const found: PolicyRule[] = [];
   const missing: string[] = [];
@@ -114,7 +114,7 @@ export function rulesFor(policy: Policy, user: User, namespace: string): Resolve
   return { rules: found, error: missing.length === 0 ? "" : aggregate(missing) };
 }
 
-/** The rules of the role that a binding of this namespace refers to; null when there is none. */
+/** Returns the rules of the role that `ref` names, or null if the role does not exist. */
 export function rulesOfRef(policy: Policy, ref: RoleRef, namespace: string): readonly PolicyRule[] | null {
   const rules = ref.kind === "Role" ? policy.roles.get(`${namespace}/${ref.name}`) : policy.clusterRoles.get(ref.name);
   return rules ?? null;
@@ -126,7 +126,7 @@ function grantsOf(policy: Policy, user: User, namespace: string): Grant[] {
   return namespace === "" ? clusterWide : clusterWide.concat(collect(policy.roleBindings.get(namespace), keys));
 }
 
-/** Each binding once, under the first of its subjects that applies. */
+/** Returns the grants for the subject `keys` in binding order, keeping each binding's first matching subject. */
 function collect(grants: Grants | undefined, keys: readonly string[]): Grant[] {
   if (grants === undefined) return [];
   const byOrder = new Map<number, Grant>();
@@ -147,7 +147,7 @@ function missingRoleText(ref: RoleRef): string {
   return `${resource}.rbac.authorization.k8s.io ${quote(ref.name)} not found`;
 }
 
-/** Go's aggregate of errors: one as it is, several in brackets, repeated ones once. */
+/** Formats errors like Kubernetes' Aggregate: deduplicated, and in brackets if there are several. */
 function aggregate(errors: readonly string[]): string {
   const unique = [...new Set(errors)];
   return unique.length === 1 ? unique[0] as string : `[${unique.join(", ")}]`;
@@ -164,7 +164,7 @@ function describe({ binding, subject }: Grant): string {
   return `${which} of ${kind} ${quote(name)} to ${subject.kind} ${quote(whose)}`;
 }
 
-/** The order in which bindings are asked: by namespace, then name. */
+/** Orders bindings for evaluation, by namespace and then by name. */
 export function byNamespaceAndName(a: Binding, b: Binding): number {
   return compareStrings(a.namespace, b.namespace) || compareStrings(a.name, b.name);
 }

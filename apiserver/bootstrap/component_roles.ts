@@ -16,7 +16,7 @@ function signer(role: string, name: string): DefaultRole {
   ]);
 }
 
-/** Roles for components, upstream's. */
+/** Upstream's ClusterRoles for system components. */
 export const componentRoles: readonly DefaultRole[] = [
   clusterRole("system:auth-delegator", [authenticates, authorizes]),
   clusterRole("system:certificates.k8s.io:certificatesigningrequests:nodeclient", [
@@ -84,7 +84,7 @@ export const componentRoles: readonly DefaultRole[] = [
     rule("*", "core", "nodes/log nodes/metrics nodes/proxy nodes/stats"),
     rule("*", "core", "nodes/configz nodes/healthz nodes/pods"),
   ]),
-  // Bound to nobody: what kubelets may do depends on their pods, which is for the Node authorizer.
+  // This role has no subjects, because the Node authorizer grants kubelets their permissions.
   clusterRole("system:node", [
     authenticates,
     rule("create", "authorization.k8s.io", "localsubjectaccessreviews subjectaccessreviews"),

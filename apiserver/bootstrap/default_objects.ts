@@ -23,7 +23,7 @@ import type { DefaultBinding, DefaultRole } from "./role_terms.ts";
 import type { DefaultObject } from "./types.ts";
 
 const rbacGroup = "rbac.authorization.k8s.io";
-/** `false` on an object: it is the administrator's own, and is left as it is. */
+/** Setting this annotation to `false` stops the server from reconciling a default object. */
 const autoUpdate = "rbac.authorization.kubernetes.io/autoupdate";
 const labels = { "kubernetes.io/bootstrapping": "rbac-defaults" };
 
@@ -77,7 +77,10 @@ function foundLevel({ priorityLevelConfiguration: { name } }: FlowSchemaSpec) {
   return danglingCondition(name, true);
 }
 
-/** Mandatory ones are kept as they are here; suggested ones until an administrator says otherwise, or has changed them. */
+/**
+ * Builds a default flow control object. A mandatory one's spec is always restored. A suggested one's is restored unless
+ * its autoupdate annotation is not "true" or, without that annotation, it was edited.
+ */
 function flowObject<Spec extends object>(
   info: ResourceInfo,
   { name, mandatory, spec }: DefaultFlow<Spec>,
@@ -143,7 +146,7 @@ function bindingObject(binding: DefaultBinding): DefaultObject {
         return object;
       }
       const known = bindingOf(present);
-      // A binding's role cannot be changed: one that means another role is somebody else's.
+      // roleRef is immutable, so a binding that references another role is not ours to reconcile.
       if (isProtected(present) || known.roleRef.kind !== role.kind || known.roleRef.name !== role.name) return null;
       const merged = withDefaultMetadata(present, {});
       const lacking = binding.subjects.filter((subject) => !known.subjects.some((it) => sameSubject(it, subject)));
@@ -177,7 +180,7 @@ function isProtected(present: KubeObject): boolean {
   return present.metadata?.annotations?.[autoUpdate] === "false";
 }
 
-/** A copy with the labels and annotations that it lacks; values that differ are the administrator's. */
+/** Returns a copy with the missing default labels and annotations added. Existing values are kept. */
 function withDefaultMetadata(present: KubeObject, more: Readonly<Record<string, string>>) {
   const object = structuredClone(present);
   const meta = object.metadata ??= {};

@@ -115,7 +115,7 @@ export const defaultBindings: readonly DefaultBinding[] = [
   ...controllerBindings,
 ];
 
-/** Where ClusterTrustBundles are served: any pod could mount them anyway. */
+/** Lets all service accounts read ClusterTrustBundles, if served. Any pod could mount them anyway. */
 export const trustBundleDiscovery = {
   role: clusterRole("system:cluster-trust-bundle-discovery", [
     rule("get list watch", "certificates.k8s.io", "clustertrustbundles"),

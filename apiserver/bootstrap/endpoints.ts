@@ -19,8 +19,8 @@ type Needs = Writing & { readonly config: ServerConfig; readonly log: Log; reado
 const prefix = "/registry/masterleases/";
 
 /**
- * Keeps the EndpointSlice and the Endpoints of the `kubernetes` Service equal to the apiservers that live (upstream's lease endpoint
- * reconciler): each holds a key under a store lease, and each writes both from the keys that it finds.
+ * Keeps the `kubernetes` Service's EndpointSlice and Endpoints in sync with the running apiservers, like upstream's
+ * lease reconciler. Each server holds a leased key and writes both objects from all such keys.
  */
 export class EndpointReconciler {
   readonly #registry: Needs;
@@ -34,12 +34,12 @@ export class EndpointReconciler {
     this.#periodMs = registry.config.timers.endpointReconcileMs ?? 10_000;
   }
 
-  /** Resolves after the first round. */
+  /** Resolves after the first reconciliation. */
   async start(): Promise<void> {
     await this.#round();
   }
 
-  /** Leaves the slice to the others, who drop this server at their next round. */
+  /** Revokes this server's lease. The other servers remove its endpoint when they next reconcile. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#timer?.cancel();
@@ -49,7 +49,7 @@ export class EndpointReconciler {
     try {
       await this.#registry.store.store.leaseRevoke(lease);
     } catch (error) {
-      // It expires by itself.
+      // The lease will expire anyway.
       this.#registry.log.debug("Cannot revoke the endpoint lease", { error: String(error) });
     }
   }
@@ -57,7 +57,7 @@ export class EndpointReconciler {
   async #round(): Promise<void> {
     try {
       await this.#renew();
-      await this.#publish(await this.#living());
+      await this.#publish(await this.#liveAddresses());
     } catch (error) {
       this.#registry.log.warn("Cannot reconcile the kubernetes endpoints", { error: String(error) });
     }
@@ -85,8 +85,8 @@ export class EndpointReconciler {
     this.#lease = lease;
   }
 
-  /** Addresses that serve on our port, sorted. */
-  async #living(): Promise<string[]> {
+  /** Returns the sorted addresses of the running apiservers that advertise this server's port. */
+  async #liveAddresses(): Promise<string[]> {
     const key = utf8(prefix);
     const found = await this.#registry.store.range({ key, rangeEnd: prefixEnd(key) });
     const addresses = new Set<string>();
@@ -105,7 +105,7 @@ export class EndpointReconciler {
     await this.#write(endpoints, endpointsOf(addresses, port), ["subsets"]);
   }
 
-  /** Creates the object, or gives the one that is there its `content`. */
+  /** Creates the object, or updates the top-level fields named in `content`. */
   async #write(info: ResourceInfo, wanted: KubeObject, content: readonly string[]): Promise<void> {
     const registry = this.#registry;
     const strategy = registry.strategy(info);
@@ -164,7 +164,7 @@ function endpointsOf(addresses: readonly string[], port: number): KubeObject {
   const object = {
     apiVersion: "v1",
     kind: "Endpoints",
-    // The slice is written beside it: nobody has to mirror this one.
+    // The EndpointSlice is written directly, so disable mirroring.
     metadata: {
       name: "kubernetes",
       namespace: "default",

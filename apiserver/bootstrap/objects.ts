@@ -12,13 +12,13 @@ type Needs = Writing & { readonly config: ServerConfig };
 
 const systemNamespaces = ["default", "kube-system", "kube-public", "kube-node-lease"] as const;
 
-/** Makes what every cluster has; safe to run on every apiserver at every start. */
+/** Creates the system namespaces and other initial objects. Idempotent, so it runs at every start. */
 export async function createBootstrapObjects(registry: Needs): Promise<void> {
   for (const name of systemNamespaces) {
     await createIfMissing(registry, namespaces, "", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
   }
   const range = { metadata: { name: "kubernetes" }, spec: { cidrs: [registry.cidr.text] } };
-  // The cleaner of unused token Secrets reads here since when their use is recorded (KEP-2799).
+  // Records when legacy token usage tracking began, for the unused token cleaner (KEP-2799).
   const tracking = {
     metadata: { name: "kube-apiserver-legacy-service-account-token-tracking" },
     data: { since: dayOf(registry.clock.now()) },
@@ -30,7 +30,7 @@ export async function createBootstrapObjects(registry: Needs): Promise<void> {
   ]);
 }
 
-/** The Service under which pods find the apiservers: the first address of the range, without a selector. */
+/** Builds the selectorless `kubernetes` Service, which has the first address of the service CIDR. */
 function kubernetesService(registry: Needs): KubeObject {
   const address = addressAt(registry.cidr, 1);
   const service = {

@@ -12,10 +12,10 @@ import {
   rule,
 } from "./role_terms.ts";
 
-/** Running commands, reading output and making tokens is for people: not part of what the controllers write. */
+/** Subresources that the controllers' role must not grant: they run commands, read output or issue tokens. */
 const notForControllers: ReadonlySet<string> = new Set(["attach", "exec", "log", "portforward", "proxy", "token"]);
 
-/** Every served resource by name, one rule a group: a `*` would take in the sub-resources above. */
+/** Returns one rule per group that lists every resource. A `*` would include the excluded subresources. */
 function everyResource(stored: readonly ResourceInfo[]): PolicyRule[] {
   const byGroup = new Map<string, string[]>();
   for (const info of stored) {
@@ -35,20 +35,20 @@ function everyResource(stored: readonly ResourceInfo[]): PolicyRule[] {
 /** Roles that upstream does not have. */
 export function ownRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
   return [
-    // Upstream's controllers each have an account of their own; ours share the controller manager's.
+    // Upstream has one service account per controller; here all share the controller manager's identity.
     clusterRole("system:sauropod:controllers", [
       ...everyResource(stored),
-      // Objects of any kind end with their namespace and their owners, also of kinds that are defined later. All that
-      // upstream's garbage collector may do but `get`, which on some sub-resources runs commands and reads output.
+      // Lets garbage collection and namespace deletion handle any kind, including future CRDs. Unlike upstream, this
+      // omits `get`, which on some subresources runs commands or reads output.
       rule("delete deletecollection list patch update watch", "*", "*"),
-      // How many pods a disruption budget is to expect.
+      // The disruption controller reads the expected replica count from the scale subresource.
       rule("get", "*", "*/scale"),
       rule("get", "custom.metrics.k8s.io", "*"),
       rule("create", "snapshot.storage.k8s.io", "volumesnapshotcontents"),
       rule("escalate", "rbac.authorization.k8s.io", "clusterroles"),
       rule("approve attest sign", "certificates.k8s.io", "signers"),
     ]),
-    // One process stands for many kubelets: what each may do, for all nodes.
+    // One process simulates many kubelets, so it has a kubelet's permissions for all nodes.
     clusterRole("system:sauropod:hollow-nodes", [
       rule(read, "core", "nodes pods services"),
       rule("get", "core", "configmaps persistentvolumeclaims secrets"),

@@ -8,7 +8,7 @@ export interface DefaultRole {
   readonly namespace: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly rules: readonly PolicyRule[];
-  /** A ClusterRole put together from those with this label; its rules are the controller's to write. */
+  /** For an aggregated ClusterRole, the label that selects its source roles. A controller fills in the rules. */
   readonly aggregates?: string;
 }
 
@@ -21,7 +21,7 @@ export interface DefaultBinding {
 
 export const none = { verbs: [], apiGroups: [], resources: [], resourceNames: [], nonResourceURLs: [] } as const;
 
-/** @param groups separated by spaces; `core` is the core group */
+/** Builds a rule from space-separated lists. The group `core` stands for "". */
 export function rule(verbs: string, groups: string, names: string, resourceNames: readonly string[] = []): PolicyRule {
   return {
     ...none,

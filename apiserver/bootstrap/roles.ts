@@ -14,8 +14,8 @@ import type { DefaultObject } from "./types.ts";
 
 type Needs = Writing & Reading & { readonly catalog: Catalog };
 
-/** A default object as it is now; revision 0: it is not there. */
-interface Present {
+/** The stored state of a default object. `revision` is 0 if it does not exist. */
+interface StoredDefault {
   readonly of: DefaultObject;
   readonly key: Uint8Array;
   readonly object: KubeObject | null;
@@ -23,9 +23,8 @@ interface Present {
 }
 
 /**
- * Brings the default roles and bindings up to date and returns when this server's cache has them. Every apiserver does
- * so at every start, in a few transactions; where another is faster, its writes are found and kept. Usually all are
- * there, and nothing is written.
+ * Reconciles the default roles and bindings, and waits until this server's cache has them. Every apiserver runs this at
+ * startup; batched compare-and-swap transactions preserve concurrent writes.
  */
 export async function reconcileRoles(registry: Needs): Promise<void> {
   let revision = 0;
@@ -33,7 +32,7 @@ export async function reconcileRoles(registry: Needs): Promise<void> {
   for (let at = 0; at < all.length; at += limits.bootstrapBatch) {
     revision = Math.max(revision, await reconcile(registry, all.slice(at, at + limits.bootstrapBatch)));
   }
-  // Decisions must not rest on a cache that is still catching up with history.
+  // Wait for the current revision too, so that authorization does not use a stale cache.
   revision = Math.max(revision, await registry.gate.revision());
   for (let attempt = 0; attempt < limits.updateAttempts; attempt++) {
     if (await registry.feed.waitUntil(revision, limits.cacheWaitMs)) return;
@@ -41,7 +40,7 @@ export async function reconcileRoles(registry: Needs): Promise<void> {
   throw new Error("the watch cache does not reach the default roles");
 }
 
-function fromCache(registry: Needs, of: DefaultObject): Present {
+function fromCache(registry: Needs, of: DefaultObject): StoredDefault {
   const strategy = registry.strategy(of.info);
   const cached = strategy.cache.get(of.namespace, of.name);
   const key = keyOf(strategy, of.namespace, of.name);
@@ -49,8 +48,8 @@ function fromCache(registry: Needs, of: DefaultObject): Present {
   return { of, key, object: parseCached(cached), revision: cached.revision };
 }
 
-/** @returns the revision of the last write, 0 when there was none */
-async function reconcile(registry: Needs, batch: readonly Present[]): Promise<number> {
+/** Reconciles one batch. Returns the revision of the write, or 0 if nothing was written. */
+async function reconcile(registry: Needs, batch: readonly StoredDefault[]): Promise<number> {
   let present = batch;
   for (let attempt = 0; attempt < limits.updateAttempts; attempt++) {
     const writes = present.flatMap((it) => {
@@ -73,7 +72,7 @@ async function reconcile(registry: Needs, batch: readonly Present[]): Promise<nu
   throw new Error("the default roles keep changing under this server");
 }
 
-function asStored({ of, key }: Present, kv: KeyValue | undefined): Present {
+function asStored({ of, key }: StoredDefault, kv: KeyValue | undefined): StoredDefault {
   if (kv === undefined) return { of, key, object: null, revision: 0 };
   return { of, key, object: parseObject(kv.value) as KubeObject, revision: kv.modRevision };
 }

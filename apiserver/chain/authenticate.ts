@@ -6,18 +6,22 @@ import { webSocketToken } from "../authn/websocket_token.ts";
 import { isPublicPath } from "../authz/decide.ts";
 import type { Exchange, Filter } from "../exchange.ts";
 
-/** Null: the token proves nothing to this API. */
+/** Resolves to the token's user, or to null if the token is not valid for this API. */
 export type TokenReviewer = (token: string) => Promise<User | null>;
 
 /**
- * A front proxy's headers count before a bearer token, and that before a certificate. A wrong token is refused even
- * where anonymous access would do. A front proxy's certificate by itself proves nothing.
- * @param proxyNames the common names that a front proxy may have; none: any
+ * Authenticates by front proxy headers, then bearer token, then client certificate. An invalid token is rejected even
+ * where anonymous access is allowed. A front proxy's certificate alone identifies no user.
+ * @param proxyNames the allowed common names of a front proxy; empty allows any
  */
-export function authenticate(review: TokenReviewer, proxyNames: readonly string[], open?: Anonymous): Filter {
+export function authenticate(
+  review: TokenReviewer,
+  proxyNames: readonly string[],
+  anonymousConfig?: Anonymous,
+): Filter {
   return async (exchange, next) => {
     const proxied = userInHeaders(exchange, proxyNames);
-    const user = proxied ?? await identify(exchange, review, open);
+    const user = proxied ?? await identify(exchange, review, anonymousConfig);
     if (user === null) throw unauthorized();
     if (proxied === null && hasIdentityHeaders(exchange.request.headers)) throw refuseHeaders();
     exchange.user = user;
@@ -25,7 +29,11 @@ export function authenticate(review: TokenReviewer, proxyNames: readonly string[
   };
 }
 
-async function identify(exchange: Exchange, review: TokenReviewer, open: Anonymous | undefined): Promise<User | null> {
+async function identify(
+  exchange: Exchange,
+  review: TokenReviewer,
+  anonymousConfig: Anonymous | undefined,
+): Promise<User | null> {
   const header = exchange.request.headers.get("authorization");
   if (header !== null && header.trim() !== "") {
     const token = /^bearer ([^\s]+)$/i.exec(header.trim())?.[1];
@@ -35,10 +43,11 @@ async function identify(exchange: Exchange, review: TokenReviewer, open: Anonymo
   if (token !== null) return token === "" ? null : await review(token);
   const { peer } = exchange.context;
   if (peer !== null) return userOfCertificate(peer);
-  return mayBeAnonymous(exchange.url.pathname, open) ? anonymous : null;
+  return mayBeAnonymous(exchange.url.pathname, anonymousConfig) ? anonymous : null;
 }
 
-function mayBeAnonymous(path: string, open: Anonymous | undefined): boolean {
-  if ((open === undefined || open.health === true) && isPublicPath(path)) return true;
-  return open?.enabled === true && (open.paths.length === 0 || open.paths.includes(path));
+function mayBeAnonymous(path: string, anonymousConfig: Anonymous | undefined): boolean {
+  if ((anonymousConfig === undefined || anonymousConfig.health === true) && isPublicPath(path)) return true;
+  return anonymousConfig?.enabled === true &&
+    (anonymousConfig.paths.length === 0 || anonymousConfig.paths.includes(path));
 }

@@ -6,8 +6,8 @@ import type { Filter } from "../exchange.ts";
 import { limits } from "../limits.ts";
 
 /**
- * Reads the request body, at most {@linkcode limits.requestBodyBytes} of it, within {@linkcode limits.requestBodyMs}: it
- * holds a seat of its priority level meanwhile. After authorization: strangers send nothing.
+ * Reads the request body within {@linkcode limits.requestBodyBytes} and {@linkcode limits.requestBodyMs}, since the
+ * request holds a flow control seat meanwhile. Runs after authorization, so unauthorized bodies are never read.
  */
 export function readBody(timers: Pick<Timers, "schedule">): Filter {
   return async (exchange, next) => {
@@ -16,19 +16,19 @@ export function readBody(timers: Pick<Timers, "schedule">): Filter {
       exchange.body = request.whole;
     } else if (request.body !== null && request.method !== "GET" && request.method !== "HEAD") {
       const announced = request.headers.get("content-length") ?? "";
-      // An announced length is held by the HTTP server. Without one, or with the same one twice (`5, 5`, which it
-      // allows), the stream itself is counted.
+      // The HTTP server enforces a valid Content-Length. If the header is missing or repeated (`5, 5`), count the bytes
+      // while reading.
       const length = /^\d+$/.test(announced) ? Number(announced) : null;
       if (length !== null && length > limits.requestBodyBytes) throw tooLarge();
-      exchange.body = await inTime(timers, length === null ? readAll(request.body) : readWhole(request));
+      exchange.body = await withBodyTimeout(timers, length === null ? readAll(request.body) : readWhole(request));
     }
     if (exchange.audit !== undefined && exchange.body.length > 0) exchange.audit.body = exchange.body;
     return await next(exchange);
   };
 }
 
-/** Limits the time for reading a body. The server discards the rest of a late one when the response ends. */
-function inTime<T>(timers: Pick<Timers, "schedule">, reading: Promise<T>): Promise<T> {
+/** Applies the body read timeout. The HTTP server discards any unread rest when the response ends. */
+function withBodyTimeout<T>(timers: Pick<Timers, "schedule">, reading: Promise<T>): Promise<T> {
   return raceTimeout(timers, limits.requestBodyMs, reading, () => {
     throw timeout("request did not complete within the allotted timeout");
   });

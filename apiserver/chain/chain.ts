@@ -1,6 +1,6 @@
 import type { Filter, Handler } from "../exchange.ts";
 
-/** The first filter is the outermost. */
+/** Composes the filters around `handler`, with the first filter outermost. */
 export function chain(filters: readonly Filter[], handler: Handler): Handler {
   return filters.reduceRight<Handler>((next, filter) => (exchange) => filter(exchange, next), handler);
 }

@@ -2,17 +2,18 @@ import { type Exchange, type Handler, isLongRunning } from "../exchange.ts";
 import { limits } from "../limits.ts";
 
 /**
- * Answers that are long enough leave compressed where the client takes that. Watches and streams do not: what they say
- * must not wait in a compressor. @see kubernetes apiserver responsewriters (APIResponseCompression)
+ * Gzips large responses if the client accepts it. Watches and streams are exempt, because a compressor would buffer
+ * their events.
+ * @see kubernetes apiserver responsewriters (APIResponseCompression)
  */
 export async function compress(exchange: Exchange, next: Handler): Promise<Response> {
   const response = await next(exchange);
   const { headers } = response;
-  // Only answers of objects and documents say their length; see respondBytes() and respondParts().
+  // Only responses from respondBytes() and respondParts() have a Content-Length.
   const length = Number(headers.get("content-length") ?? 0);
   if (length <= limits.gzipBytes || isLongRunning(exchange.info)) return response;
-  if (headers.has("content-encoding") || !takesGzip(exchange.request.headers)) return response;
-  // Asked for last: it makes a stream of what was bytes.
+  if (headers.has("content-encoding") || !acceptsGzip(exchange.request.headers)) return response;
+  // Access `body` last, because the getter converts a byte body to a stream.
   const { body } = response;
   if (body === null) return response;
   const compressed = new Response(body.pipeThrough(new CompressionStream("gzip")), {
@@ -25,8 +26,8 @@ export async function compress(exchange: Exchange, next: Handler): Promise<Respo
   return compressed;
 }
 
-/** As upstream reads it: the name alone, whatever its weight, and never for clients that ask for identity only. */
-function takesGzip(headers: Headers): boolean {
+/** Returns whether Accept-Encoding lists gzip. As in upstream, quality values are ignored. */
+function acceptsGzip(headers: Headers): boolean {
   const accepted = headers.get("accept-encoding") ?? "";
   return accepted.split(",").some((part) => part.trim().split(";")[0]?.trim() === "gzip");
 }

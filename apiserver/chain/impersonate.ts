@@ -15,8 +15,7 @@ import type { Filter } from "../exchange.ts";
 import { decideLoaded, denied } from "../authz/loaded.ts";
 
 /**
- * `kubectl --as`: a user with the right to impersonate becomes another for this request. Every part of the wanted
- * identity is a right of its own.
+ * Implements impersonation (`kubectl --as`). The user, UID, groups and extras are each authorized separately.
  * @see kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/filters/impersonation
  */
 export function impersonate(authorizer: Authorizer): Filter {
@@ -44,7 +43,7 @@ interface Identity {
 const prefix = "impersonate-";
 const extraPrefix = "impersonate-extra-";
 
-/** Null when nothing is asked for. @throws ApiError 400, 500 */
+/** Parses the Impersonate-* headers. Returns null if there are none. @throws ApiError 400, 500 */
 function wantedIdentity(headers: Headers): Identity | null {
   if (!hasNameWith(headers, prefix)) return null;
   const extra: Record<string, string[]> = Object.create(null);
@@ -66,8 +65,8 @@ function wantedIdentity(headers: Headers): Identity | null {
 const known: ReadonlySet<string> = new Set(["impersonate-user", "impersonate-group", "impersonate-uid"]);
 
 /**
- * A header that is sent several times arrives as one list. A value with a comma in it is taken apart: each part is then
- * a right of its own, so that nothing is gained by it.
+ * Splits a repeated header, which arrives comma-joined. A value that contains a comma is split too; this is safe
+ * because each part is authorized separately.
  */
 function valuesOf(header: string): string[] {
   return textOf(header).split(",").map((value) => value.replace(/^[ \t]+|[ \t]+$/g, "")).filter((value) =>
@@ -113,11 +112,11 @@ function groupsOf({ user, groups }: Identity): User["groups"] {
   }
   const account = serviceAccountOf(user);
   if (groups.length === 0 && account !== null) return serviceAccountGroups(account.namespace);
-  const isSaid = groups.includes(authenticatedGroup) || groups.includes(unauthenticatedGroup);
-  return isSaid ? groups : [...groups, authenticatedGroup];
+  const hasAuthGroup = groups.includes(authenticatedGroup) || groups.includes(unauthenticatedGroup);
+  return hasAuthGroup ? groups : [...groups, authenticatedGroup];
 }
 
-/** Object references as Go prints them. */
+/** Formats the impersonated attributes as Go prints ObjectReferences, for upstream's error message. */
 function referencesText({ groups, extra, uid }: Identity): string {
   const authentication = "authentication.k8s.io/v1";
   const references = [

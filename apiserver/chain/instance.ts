@@ -1,15 +1,15 @@
 import { instanceHeader } from "../../api/instance.ts";
 import type { Exchange, Handler } from "../exchange.ts";
 
-/** Says which process answers, to those who watch, renew a Lease, or ask whether it lives. */
+/** Adds a header that identifies this server process to watch, Lease and non-resource responses. */
 export function nameInstance(name: string) {
   return async (exchange: Exchange, next: Handler): Promise<Response> => {
     const response = await next(exchange);
     const { info } = exchange;
-    // A client that renews a Lease hears from the server all the time, and so never probes it.
+    // Lease responses need the header because a client with regular traffic never sends health probes.
     const matters = info.kind === "plain" ||
       (info.kind === "resource" && (info.verb === "watch" || info.info.resource === "leases"));
-    // The answer to an upgrade is the platform's own and takes no more headers.
+    // The headers of an upgrade response are immutable.
     if (matters && response.status !== 101) response.headers.set(instanceHeader, name);
     return response;
   };

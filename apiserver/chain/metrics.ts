@@ -7,11 +7,11 @@ const buckets = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 2, 5, 10, 30, 6
 
 interface Series {
   readonly total: Pick<Counter, "add">;
-  /** Watches have no duration. */
+  /** Null for watches, whose duration is not recorded. */
   readonly seconds: Pick<Histogram, "observe"> | null;
 }
 
-/** apiserver_request_total and apiserver_request_duration_seconds, with upstream's labels. */
+/** Records apiserver_request_total and apiserver_request_duration_seconds with upstream's labels. */
 export function measure(metrics: Metrics, clock: Clock): Filter {
   const total = metrics.counter("apiserver_request_total", "Requests by what they asked for and how they ended.");
   const seconds = metrics.histogram("apiserver_request_duration_seconds", "Time to the response, in seconds.", buckets);
@@ -45,7 +45,7 @@ function kindOf(
   info: RequestInfo,
 ): { readonly key: string; readonly labels: Record<string, string> & { verb: string } } {
   if (info.kind !== "resource") {
-    // Paths are not told apart: there is no end of them.
+    // Non-resource paths share one series, to bound label cardinality.
     const verb = methods.has(info.method) ? info.method : "other";
     const none = { group: "", version: "", resource: "", subresource: "", scope: "", component: "apiserver" };
     return { key: verb, labels: { verb, ...none } };
@@ -59,7 +59,7 @@ function kindOf(
 
 const methods: ReadonlySet<string> = new Set(["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
 
-/** Methods where upstream says so, and not verbs. */
+/** The `verb` label values for which upstream reports the HTTP method instead of the API verb. */
 const verbNames: Readonly<Record<string, string>> = {
   create: "POST",
   update: "PUT",

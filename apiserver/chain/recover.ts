@@ -3,7 +3,7 @@ import type { Log } from "../../platform/mod.ts";
 import type { Filter } from "../exchange.ts";
 import { respondError } from "../respond.ts";
 
-/** Failures become Status answers; a bug is logged with its stack, which the client never sees. */
+/** Converts errors to Status responses. An unexpected error's stack is logged and never sent to the client. */
 export function recover(log: Log): Filter {
   return async (exchange, next) => {
     try {

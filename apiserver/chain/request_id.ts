@@ -1,10 +1,10 @@
 import { limits } from "../limits.ts";
 import type { Exchange, Handler } from "../exchange.ts";
 
-/** Every answer names its request and may not be cached, unless the handler said otherwise. */
+/** Adds the Audit-Id, flow control and Warning headers, and a default Cache-Control, to each response. */
 export async function addAuditId(exchange: Exchange, next: Handler): Promise<Response> {
   const response = await next(exchange);
-  // The answer to an upgrade is the platform's own and takes no more headers.
+  // The headers of an upgrade response are immutable.
   if (response.status === 101) return response;
   response.headers.set("audit-id", exchange.auditId);
   if (exchange.flow !== undefined) {
@@ -12,19 +12,19 @@ export async function addAuditId(exchange: Exchange, next: Handler): Promise<Res
     response.headers.set("x-kubernetes-pf-prioritylevel-uid", exchange.flow.levelUid);
   }
   if (!response.headers.has("cache-control")) response.headers.set("cache-control", "no-cache, private");
-  // Once each: an update that met another's tries again, and finds the same.
+  // Deduplicate, because an update that retries after a conflict repeats its warnings.
   for (const warning of truncated([...new Set(exchange.warnings)])) {
     response.headers.append("warning", `299 - ${quoted(warning)}`);
   }
   return response;
 }
 
-/** RFC 7230 quoted-string; what is not printable ASCII cannot be in a header. */
+/** Formats an RFC 7230 quoted-string, replacing characters other than printable ASCII with "?". */
 function quoted(text: string): string {
   return `"${text.replace(/["\\]/g, "\\$&").replace(/[^\x20-\x7e]/g, "?")}"`;
 }
 
-/** As upstream: clients refuse a response whose headers are too long. */
+/** Truncates warnings as upstream does, because clients reject responses with oversized headers. */
 function truncated(warnings: readonly string[]): readonly string[] {
   const { warningsLength: totalMax, truncatedWarningLength: eachMax } = limits;
   if (warnings.reduce((sum, warning) => sum + warning.length, 0) <= totalMax) return warnings;

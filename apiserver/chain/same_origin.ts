@@ -2,8 +2,8 @@ import { forbidden } from "../../api/status.ts";
 import { type Exchange, type Handler, isReadOnly } from "../exchange.ts";
 
 /**
- * A browser that holds a client certificate would lend it to any page it shows. Pages of other sites may neither write
- * nor open WebSockets: browsers say where a request comes from, and programs, which need no such care, say nothing.
+ * Prevents CSRF, since a browser sends its client certificate on behalf of any page. Rejects cross-site writes and
+ * WebSockets by Sec-Fetch-Site or Origin; non-browser clients send neither header.
  */
 export async function refuseCrossSite(exchange: Exchange, next: Handler): Promise<Response> {
   const { headers, method } = exchange.request;

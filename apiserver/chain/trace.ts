@@ -10,29 +10,28 @@ import type { RequestInfo } from "../request_info.ts";
 export interface TraceDeps {
   readonly tracer: Tracer;
   readonly random: Pick<Random, "int">;
-  /** The sampling rate for requests that bring no decision of their own. */
+  /** The sampling rate for requests without a trusted `traceparent`. */
   readonly perMillion: number;
 }
 
 const million = 1_000_000;
-/** The `traceparent` of these groups decides on sampling, as with upstream's notSystemPrivilegedGroup. */
-const deciders: ReadonlySet<string> = new Set(["system:masters", "system:monitoring"]);
+/** Groups whose `traceparent` sampling flag is honored, as with upstream's notSystemPrivilegedGroup. */
+const trustedTraceGroups: ReadonlySet<string> = new Set(["system:masters", "system:monitoring"]);
 
 /**
- * A span for each traced request, from after its authentication until its answer begins; a request that is not traced
- * costs a look at one header. A `traceparent` of somebody who may decide is followed, whichever way it says; anybody
- * else's is one request among all, and its trace is only linked to.
+ * Records a span from authentication to the start of the response. A privileged user's `traceparent` decides sampling
+ * and becomes the parent. Other requests are sampled at random and only link to their `traceparent`.
  * @see upstream's endpoints/filters/traces.go and KEP-647; W3C Trace Context
  */
 export function trace({ tracer, random, perMillion }: TraceDeps): Filter {
-  const chosen = () => perMillion > 0 && random.int(million) < perMillion;
+  const isSampled = () => perMillion > 0 && random.int(million) < perMillion;
 
   function begin({ request, user, info }: Exchange): Span | null {
     const header = request.headers.get("traceparent");
     const remote = header === null ? null : parseTraceparent(header);
-    if (remote === null) return chosen() ? tracer.start(spanName(info), "server") : null;
+    if (remote === null) return isSampled() ? tracer.start(spanName(info), "server") : null;
     if (mayDecide(user)) return remote.sampled ? tracer.start(spanName(info), "server", { parent: remote }) : null;
-    return chosen() ? tracer.start(spanName(info), "server", { link: remote }) : null;
+    return isSampled() ? tracer.start(spanName(info), "server", { link: remote }) : null;
   }
 
   return (exchange, next) => {
@@ -42,7 +41,7 @@ export function trace({ tracer, random, perMillion }: TraceDeps): Filter {
 }
 
 function mayDecide({ groups }: User): boolean {
-  return groups.some((group) => deciders.has(group));
+  return groups.some((group) => trustedTraceGroups.has(group));
 }
 
 async function follow(span: Span, exchange: Exchange, next: Handler): Promise<Response> {
@@ -58,23 +57,23 @@ async function follow(span: Span, exchange: Exchange, next: Handler): Promise<Re
   span.set("audit-id", exchange.auditId);
   try {
     const response = await next(exchange);
-    answered(span, response.status);
+    recordStatus(span, response.status);
     return response;
   } catch (error) {
-    answered(span, error instanceof ApiError ? error.code : 500);
+    recordStatus(span, error instanceof ApiError ? error.code : 500);
     throw error;
   } finally {
     span.end();
   }
 }
 
-/** A client's error does not fail the server's span (semantic conventions for HTTP spans). */
-function answered(span: Span, code: number): void {
+/** Records the status code. Only 5xx fails a server span, per the HTTP semantic conventions. */
+function recordStatus(span: Span, code: number): void {
   span.set("http.response.status_code", code);
   if (code >= 500) span.fail(String(code));
 }
 
-/** Upstream's: there is no end of paths, of names neither. */
+/** Names the span by method and route template, as upstream does, to bound cardinality. */
 function spanName(info: RequestInfo): string {
   const route = routeOf(info);
   return route === null ? info.method : `${info.method} ${route}`;

@@ -5,8 +5,8 @@ import { objectMeta } from "./validate_extensions.ts";
 const scalar: ApplyType = { kind: "scalar" };
 
 /**
- * How server-side apply takes a custom resource apart, as its schema says: `x-kubernetes-list-type` and `-map-keys`,
- * `x-kubernetes-map-type`. What the schema does not speak of is owned by its leaves. @see KEP-555, topologies
+ * Derives the server-side apply topology from the schema's `x-kubernetes-list-type`, `-list-map-keys` and `-map-type`.
+ * Fields without a schema are owned leaf by leaf. @see KEP-555, topologies
  */
 export function applyTypeOfSchema(schema: Schema): ApplyType {
   const [root, fixed] = [nodeType(schema), resourceFields()];
@@ -22,9 +22,9 @@ const scalars = new Map<string, ApplyType>([
   ["boolean", { kind: "scalar", of: "boolean" }],
 ]);
 
-/** @param below a node above preserves unknown fields: then they can be applied here too, and are pruned afterwards */
-function nodeType(schema: Schema, below = false): ApplyType {
-  const open = below || schema.preserveUnknown;
+/** @param ancestorPreserves an ancestor preserves unknown fields, so apply accepts them here before pruning */
+function nodeType(schema: Schema, ancestorPreserves = false): ApplyType {
+  const open = ancestorPreserves || schema.preserveUnknown;
   if (schema.intOrString) return scalar;
   if (schema.type === "object") return objectType(schema, open);
   if (schema.type === "array") return listType(schema, open);

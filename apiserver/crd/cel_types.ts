@@ -1,12 +1,12 @@
-/** A schema as the CEL type checker and the cost estimate see it. @see apiserver pkg/cel/common */
+/** Converts schemas to types for the CEL type checker and cost estimator. @see apiserver pkg/cel/common */
 import * as cel from "../../api/cel/types.ts";
 import { byteLength } from "../../api/go_text.ts";
 import { compileSchema, type Schema } from "./schema.ts";
 
-/** A size that a schema does not bound is bounded by Kubernetes's largest request. */
+/** The maximum request size, which bounds any value whose schema sets no size limit. */
 const requestBytesMax = 3 * 1024 * 1024;
 
-/** Strings that are something else in CEL, with the least and the most bytes of their JSON. */
+/** Maps string formats to their CEL type and their minimum and maximum JSON size in bytes. */
 const formats = new Map<string | undefined, readonly [cel.Type, number, number]>([
   ["duration", [cel.duration, 3, 32]],
   ["date", [cel.timestamp, 12, 12]],
@@ -25,8 +25,8 @@ const resourceFields = compileSchema({
 }, null).properties;
 
 /**
- * Undefined where the schema gives no type: such a field is hidden from expressions.
- * @param isResource it has apiVersion, kind and the names in its metadata, whatever the schema says
+ * Returns the schema's CEL type, or undefined if it has none, which hides the field from expressions.
+ * @param isResource adds apiVersion, kind, metadata.name and metadata.generateName
  */
 export function schemaType(schema: Schema, name: string, isResource = schema.embedded): cel.Type | undefined {
   const { maxItems, maxProperties } = schema.props;
@@ -54,7 +54,7 @@ export function schemaType(schema: Schema, name: string, isResource = schema.emb
   return { name, params: [], field };
 }
 
-/** A schema that describes all of them itself keeps its own bounds. */
+/** Adds the standard resource fields, unless the schema already declares all of them with its own bounds. */
 function withResourceFields(own: ReadonlyMap<string, Schema>): ReadonlyMap<string, Schema> {
   const names = own.get("metadata")?.properties;
   const isComplete = own.has("apiVersion") && own.has("kind") && names?.has("name") && names.has("generateName");
@@ -67,7 +67,7 @@ const keywords: ReadonlySet<string> = new Set(
 );
 const escapes: Readonly<Record<string, string>> = { dot: ".", dash: "-", slash: "/", underscores: "__" };
 
-/** The property that an identifier stands for: `a__dash__b` for `a-b`, `__if__` or `if` for `if`. */
+/** Unescapes a CEL identifier to a property name: `a__dash__b` gives `a-b`, and `__if__` gives `if`. */
 function propertyName(identifier: string): string | undefined {
   const keyword = /^__(\w+)__$/.exec(identifier)?.[1] ?? "";
   if (keywords.has(keyword)) return keyword;
@@ -91,12 +91,15 @@ function textBytesMax({ props: { maxLength } }: Schema): number {
   return maxLength === undefined ? requestBytesMax - 2 : 4 * Math.max(0, maxLength);
 }
 
-/** @param overhead the bytes around each item: a comma, and for a map's entry the shortest key */
+/**
+ * Returns the declared item limit, or else the number of items that fit in a request.
+ * @param overhead the bytes around each item: a comma, plus the shortest key for a map entry
+ */
 function countMax(declared: number | undefined, item: Schema, overhead: number): number {
   return Math.max(0, declared ?? Math.floor((requestBytesMax - 2) / (jsonBytesMin(item) + overhead)));
 }
 
-/** How often a value can occur in one request, where no list or map above it says. */
+/** Returns how many values of the schema fit in one request, for use under unbounded lists and maps. */
 export function occurrencesMax(schema: Schema): number {
   return Math.floor(requestBytesMax / (jsonBytesMin(schema) + 1));
 }

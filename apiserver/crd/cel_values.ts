@@ -6,9 +6,9 @@ import { durationNanos, hasFormat } from "../../api/string_formats.ts";
 import type { Schema } from "./schema.ts";
 
 /**
- * A part of a custom resource as its rules see it.
- * @param typed false for a stored rule that fails the type check: it was written for strings of any format being
- * strings, for lists in order, and for null fields being present
+ * Converts part of a custom resource to a CEL value.
+ * @param typed false for a stored rule that fails type checking; such a rule sees formatted strings as plain strings,
+ * all lists as ordered, and null fields as present
  */
 export function celValue(value: unknown, schema: Schema | true | null, typed: boolean): Value {
   if (schema === null || schema === true) return fromJson(value);
@@ -38,7 +38,7 @@ function formatted(text: string, { props: { format } }: Schema): Value | undefin
   return nanos === undefined ? undefined : new Duration(nanos);
 }
 
-/** The same text for equal values. */
+/** Returns a canonical string that is identical for equal values. */
 function identity(value: Value): string {
   if (isList(value)) return `[${value.map(identity)}]`;
   if (isMap(value)) return `{${[...value].map(identity).sort()}}`;

@@ -11,10 +11,10 @@ import { changeDefinition, type StatusNeeds } from "./status.ts";
 
 type Needs = Writing & Reading & StatusNeeds;
 
-/** A definition is not gone before its instances are. */
+/** Blocks the removal of a CRD until all its custom resources are deleted. */
 const cleanUpFinalizer = "customresourcecleanup.apiextensions.k8s.io";
 
-/** Applies the changes that the first DELETE of a CRD makes beside marking it. @param now unix ms */
+/** Adds the cleanup finalizer and Terminating condition on a CRD's first DELETE. @param now unix ms */
 export function beginDeletion(definition: CustomResourceDefinition, now: number): void {
   const metadata = definition.metadata ??= {};
   if (metadata.deletionTimestamp !== undefined) return;
@@ -27,15 +27,16 @@ export function beginDeletion(definition: CustomResourceDefinition, now: number)
   });
 }
 
-function setTerminating(definition: CustomResourceDefinition, now: number, told: Omit<Condition, "type">): void {
+function setTerminating(definition: CustomResourceDefinition, now: number, condition: Omit<Condition, "type">): void {
   const status = definition.status ?? {};
-  const conditions = withCondition(status.conditions ?? [], { type: "Terminating", ...told }, now);
+  const conditions = withCondition(status.conditions ?? [], { type: "Terminating", ...condition }, now);
   definition.status = { ...status, conditions };
 }
 
 /**
- * Deletes the instances of a definition that is being deleted; when the last one is gone, lets the definition go.
- * @param strategyOf of a served version @returns false: some wait for their own finalizers, look again later
+ * Deletes the custom resources of a terminating CRD, then removes the CRD's finalizer.
+ * @param strategyOf returns the strategy of a served version
+ * @returns false if some resources still have finalizers, so the caller must retry
  */
 export async function cleanUp(
   registry: Needs,
@@ -74,7 +75,7 @@ const deleteNow: DeleteOptions = {
   dryRun: false,
 };
 
-/** How many are left when all that can go has been deleted. */
+/** Deletes all objects of the resource. Returns how many remain pending deletion. */
 async function deleteAll(registry: Needs, strategy: Strategy): Promise<number> {
   const context = { user: loopbackUser, dryRun: false, warnings: [] };
   strategy.cache.requireReadable("");

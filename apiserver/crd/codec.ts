@@ -20,14 +20,14 @@ import { prune } from "./prune.ts";
 import type { Schema } from "./schema.ts";
 import { objectMeta, walkValue } from "./validate_extensions.ts";
 
-/** Reads custom resources: defaults, then prunes; what was pruned is an unknown field to strict decoding. */
+/** Creates a codec that defaults and prunes custom resources. Pruned fields are reported as unknown. */
 export function customCodec(info: ResourceInfo, schema: () => Schema): ObjectCodec {
   return {
     decode: (body, contentType, validation) => {
       const { value, strictErrors } = parseRequest(body, contentType, info.kind);
       return read(value, strictErrors, info, schema(), validation);
     },
-    // A patch's result may share values with what it was made from.
+    // Clone the value, because a patch result may share subtrees with the original object.
     decodeValue: (value, validation) => {
       checkBounds(value);
       return read(clone(value), [], info, schema(), validation);
@@ -67,7 +67,7 @@ function read(
   }
   value["apiVersion"] = apiVersionOf(info);
   value["kind"] = info.kind;
-  // The metadata has been decoded by its schema; the rest has no type that TypeScript could know.
+  // The cast is safe: the metadata was decoded by its schema, and the other fields are untyped.
   return { object: value as KubeObject, warnings: validation === "Warn" ? strictErrors : [] };
 }
 
@@ -94,7 +94,7 @@ export function cannotHandle(info: ResourceInfo, why: string): Error {
   return badRequest(`${info.kind} in version ${quote(info.version)} cannot be handled as a ${info.kind}: ${why}`);
 }
 
-/** @param path of an embedded resource, or "" @returns the unknown fields */
+/** Decodes `metadata` in place and returns its unknown fields. `path` is "" for the root object. */
 function readMetadata(value: Json, info: ResourceInfo, path: string): string[] {
   const { metadata } = value;
   if (metadata === undefined) return [];
@@ -113,7 +113,7 @@ function readMetadata(value: Json, info: ResourceInfo, path: string): string[] {
   }
 }
 
-/** @returns the unknown fields that `read` returns */
+/** Calls `read` on each embedded resource and collects the unknown fields that it returns. */
 function forEmbedded(root: Json, schema: Schema, read: (value: Json, path: string) => string[]): string[] {
   const unknown: string[] = [];
   walkValue(root, schema, "", (value, { embedded }, path) => {
@@ -130,7 +130,7 @@ function readEmbedded(value: Json, info: ResourceInfo, path: string): string[] {
   return readMetadata(value, info, path);
 }
 
-/** Whole numbers beyond 64 bits would be rounded in silence; everything after this may recurse. */
+/** Rejects integers beyond 64 bits, which would be rounded, and nesting too deep for later recursion. */
 function checkBounds(value: unknown, depth = 0): void {
   if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) {
     throw badRequest(`json: cannot unmarshal number ${value} into Go value of type int64`);

@@ -21,7 +21,7 @@ const ageColumn: CustomResourceColumnDefinition = {
   jsonPath: ".metadata.creationTimestamp",
 };
 
-/** Prints custom resources by their definition's columns; without any, their age. */
+/** Creates the table printer for a CRD's printer columns, defaulting to an Age column. */
 export function customPrinter(definitions: readonly CustomResourceColumnDefinition[] | undefined): Printer {
   const shown = definitions === undefined || definitions.length === 0 ? [ageColumn] : definitions;
   const paths = shown.map((column) => ({ column, path: tryJsonPath(column.jsonPath) }));

@@ -8,17 +8,17 @@ import type { Schema } from "./schema.ts";
 
 export interface CompiledRule {
   readonly rule: ValidationRule;
-  /** Why a new definition may not have the rule. One that an earlier release stored runs all the same. */
+  /** The compile error, which rejects a new CRD. A rule stored by an earlier release runs regardless. */
   readonly problem: string | undefined;
   readonly messageProblem: string | undefined;
-  /** It compares with the value before. */
+  /** Whether the rule references `oldSelf`. */
   readonly isTransition: boolean;
-  /** Estimated, of one evaluation. */
+  /** The estimated cost of one evaluation. */
   readonly cost: number;
   readonly messageCost: number;
 }
 
-/** The rules of one version's schema, each compiled when it is first asked for. */
+/** The lazily compiled CEL rules of one CRD version's schema. */
 export class Rules {
   readonly engine: ExpressionEngine;
   readonly #root: Schema;
@@ -35,7 +35,7 @@ export class Rules {
     return this.#typeOf(schema) !== undefined;
   }
 
-  /** @param schema a node of the root */
+  /** Returns the compiled rules of `schema`, which must be a node within the root schema. */
   at(schema: Schema): readonly CompiledRule[] {
     return this.#compiled.get(schema) ??
       remember(this.#compiled, schema, schema.rules.map((rule) => this.#compile(rule, this.#typeOf(schema))));
@@ -48,7 +48,7 @@ export class Rules {
   #compile(rule: ValidationRule, self: Type = { name: "dyn", params: [] }): CompiledRule {
     const environment = {
       variables: { self, oldSelf: rule.optionalOldSelf === true ? optionalOf(self) : self },
-      // The first element of any path is taken for `self`, as in Kubernetes.
+      // As in Kubernetes, the first element of any path is treated as `self`.
       sizeAt(path: readonly string[]) {
         const type = typeAt(self, path.slice(1));
         return type && (type.sizeMax ?? 0);
@@ -75,7 +75,7 @@ export class Rules {
     try {
       return namesIn(this.engine.parse(expression)).some((name) => name === "oldSelf");
     } catch {
-      // A syntax error, which is the rule's `problem`.
+      // The syntax error is already reported as the rule's `problem`.
       return false;
     }
   }
@@ -86,7 +86,7 @@ function remember<K, V>(memo: Map<K, V | undefined>, key: K, value: V): V {
   return value;
 }
 
-/** The last three name what failed, at each of the three stages. */
+/** Returns the first compile error. The last three parameters are the subjects used in the messages. */
 function problemOf(
   { issues, type, constantProblem }: Compilation,
   result: string,

@@ -8,7 +8,7 @@ export interface Condition {
   readonly message: string;
 }
 
-/** `conditions` with `condition` in it; the time of its last change moves only with its status. @param now unix ms */
+/** Sets a condition, updating lastTransitionTime only if its status changes. @param now unix ms */
 export function withCondition(
   conditions: readonly CustomResourceDefinitionCondition[],
   condition: Condition,

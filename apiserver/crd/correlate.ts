@@ -1,4 +1,4 @@
-/** Finds a value's predecessor in an update, for transition rules and validation ratcheting (KEP-4008). */
+/** Returns a field's old value, for transition rules and validation ratcheting (KEP-4008). */
 import { jsonText } from "../../api/codec/json.ts";
 import { equalJson, isRecord } from "../../api/json_value.ts";
 import type { Schema } from "./schema.ts";
@@ -7,7 +7,7 @@ export function fieldBefore(old: unknown, key: string): unknown {
   return isRecord(old) && Object.hasOwn(old, key) ? old[key] : undefined;
 }
 
-/** Only the items of a `map` list can be found again. */
+/** Returns a lookup from a list item to its old value. Only items of a `map` list can be correlated. */
 export function itemsBefore(schema: Schema, old: unknown): (item: unknown) => unknown {
   if (schema.listType !== "map" || !Array.isArray(old)) return () => undefined;
   const keyOf = (item: unknown) => jsonText(schema.listKeys.map((key) => fieldBefore(item, key)));
@@ -15,7 +15,7 @@ export function itemsBefore(schema: Schema, old: unknown): (item: unknown) => un
   return (item) => byKey.get(keyOf(item));
 }
 
-/** The order of a `map` list does not count. As in Kubernetes, an object with a field of no schema counts as changed. */
+/** Compares values, ignoring the order of `map` lists. As upstream, a schemaless field counts as changed. */
 export function isUnchanged(value: unknown, old: unknown, schema: Schema | true | null): boolean {
   if (old === undefined || schema === null || schema === true) return false;
   if (Array.isArray(value) && Array.isArray(old) && schema.listType === "map") {

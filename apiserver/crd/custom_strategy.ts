@@ -20,13 +20,13 @@ import type { Convert } from "./webhook_conversion.ts";
 
 export interface VersionParts {
   readonly source: DefinitionSource;
-  /** Without its schema, which `source` has. */
+  /** The version without its schema, which is available from `source`. */
   readonly version: CustomResourceDefinitionVersion;
-  /** Null: the versions differ in name alone. */
+  /** Null for the None conversion strategy, which changes only `apiVersion`. */
   readonly convert: Convert | null;
 }
 
-/** How one served version of a definition is stored, read, changed and shown. */
+/** Builds the storage strategy for one served version of a CRD. */
 export function customStrategy(parts: VersionParts): Strategy {
   const { source, version } = parts;
   const info = versionInfo(source.outline, version);
@@ -57,13 +57,13 @@ export function customStrategy(parts: VersionParts): Strategy {
     },
     prepareForUpdate: (object, old) => {
       if (hasStatus) keep(object, old, "status");
-      const same = equalJson(wanted(object, hasStatus), wanted(old, hasStatus));
+      const same = equalJson(generationFields(object, hasStatus), generationFields(old, hasStatus));
       const generation = old.metadata?.generation ?? 0;
       object.metadata = { ...object.metadata, generation: same ? generation : generation + 1 };
     },
     prepareForStatusUpdate: (object, old) => {
       const status = fields(object)["status"];
-      // An apply has noted there who owns the status now.
+      // Keep the new managedFields, in which an apply may have recorded the status's owner.
       const { managedFields } = object.metadata ?? {};
       for (const name of Object.keys(object)) delete fields(object)[name];
       Object.assign(object, clone(old));
@@ -78,7 +78,7 @@ export function customStrategy(parts: VersionParts): Strategy {
 }
 
 function fields(object: KubeObject): Json {
-  // Custom resources are plain records; nothing is known of their fields.
+  // The cast is safe because custom resources are plain JSON records.
   return object as Json;
 }
 
@@ -88,8 +88,8 @@ function keep(object: KubeObject, old: KubeObject, name: string): void {
   else fields(object)[name] = clone(before);
 }
 
-/** Returns the part of the object whose changes raise its generation. */
-function wanted(object: KubeObject, hasStatus: boolean): Json {
+/** Returns the fields whose changes increment the object's generation. */
+function generationFields(object: KubeObject, hasStatus: boolean): Json {
   const { metadata: _metadata, status, ...rest } = fields(object);
   return hasStatus ? rest : { ...rest, status };
 }
@@ -105,7 +105,7 @@ function warningOf(info: ResourceInfo, version: CustomResourceDefinitionVersion)
   return { warning: version.deprecationWarning ?? `${apiVersionOf(info)} ${info.kind} is deprecated` };
 }
 
-/** Keys are kube-apiserver's: `/registry/GROUP/PLURAL/[NAMESPACE/]NAME`. */
+/** Describes a custom resource's storage. Keys match upstream's `/registry/GROUP/PLURAL/[NAMESPACE/]NAME`. */
 function storedCustom({ source, version, convert }: VersionParts, info: ResourceInfo): StoredResource {
   const storage = source.outline.spec.versions.find((each) => each.storage) ?? version;
   const storageInfo = versionInfo(source.outline, storage);
@@ -123,10 +123,10 @@ function storedCustom({ source, version, convert }: VersionParts, info: Resource
       if (conversion?.isForeign(stored) === true) return stored;
       const object = fields(stored);
       const { schema } = source.compiled(version.name);
-      if (conversion !== undefined) return finish(stored, schema);
+      if (conversion !== undefined) return normalizeBySchema(stored, schema);
       const { schema: storageSchema } = source.compiled(storage.name);
-      finish(stored, storageSchema);
-      // The None strategy: the same fields under another version, which may have other defaults.
+      normalizeBySchema(stored, storageSchema);
+      // With the None strategy, only the served version's defaults and pruning need to be applied.
       if (storageSchema !== schema) {
         setDefaults(object, schema);
         prune(object, schema);
@@ -138,14 +138,14 @@ function storedCustom({ source, version, convert }: VersionParts, info: Resource
 }
 
 /** Drops nulls, sets defaults and prunes by the version's schema, as is done to every object that is served. */
-function finish(object: KubeObject, schema: Schema): KubeObject {
+function normalizeBySchema(object: KubeObject, schema: Schema): KubeObject {
   dropNulls(object, schema);
   setDefaults(object, schema);
   prune(fields(object), schema);
   return object;
 }
 
-/** Through the definition's webhook, which sees objects with the defaults of their own version. */
+/** Creates a converter that calls the CRD's webhook, first defaulting each object in its own version. */
 function converterOf(
   source: DefinitionSource,
   info: ResourceInfo,
@@ -160,9 +160,11 @@ function converterOf(
     async toServed(stored) {
       for (const object of stored) {
         const own = schemaOf(object.apiVersion ?? "");
-        if (own !== undefined) finish(object, own);
+        if (own !== undefined) normalizeBySchema(object, own);
       }
-      return (await convert(stored, served)).map((object) => finish(object, source.compiled(info.version).schema));
+      return (await convert(stored, served)).map((object) =>
+        normalizeBySchema(object, source.compiled(info.version).schema)
+      );
     },
     async toStored(object) {
       const storage = apiVersionOf(storageInfo);

@@ -2,7 +2,7 @@ import { clone, isRecord, type Json, setOwn } from "../../api/json_value.ts";
 import type { Schema } from "./schema.ts";
 
 /**
- * Fills in what the schema has defaults for; null counts as absent where it is not allowed.
+ * Applies the schema's defaults. A null in a non-nullable field is treated as missing.
  * @see apiextensions-apiserver pkg/apiserver/schema/defaulting
  */
 export function setDefaults(value: unknown, schema: Schema): void {
@@ -35,7 +35,7 @@ function wantsDefault(value: unknown, schema: Schema): boolean {
   return value === null && !schema.nullable && schema.fallback !== undefined;
 }
 
-/** Takes out nulls that are not allowed and have no default, as Go's decoder would have ignored them. */
+/** Deletes null fields that are not nullable and have no default, as Go's decoder would ignore them. */
 export function dropNulls(value: unknown, schema: Schema): void {
   if (Array.isArray(value)) {
     if (schema.items !== null) { for (const item of value) dropNulls(item, schema.items); }

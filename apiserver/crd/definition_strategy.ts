@@ -12,10 +12,10 @@ import { allSchemas } from "./schema.ts";
 import { isKnownFormat } from "./validate.ts";
 import { namesErrors, validateDefinition } from "./validate_definition.ts";
 
-// The codec has checked the object against the schema of definitions.
+// The cast is safe because the codec has checked the object against the CRD schema.
 const asDefinition = (object: KubeObject): CustomResourceDefinition => object as CustomResourceDefinition;
 
-/** Definitions: what is common to all kinds, with what only they have to be checked for. */
+/** Extends the base strategy with CRD-specific defaulting, validation and deletion. */
 export function definitionStrategy(base: Strategy, clock: Clock): Strategy {
   const expressions = new Expressions();
   let engine: ExpressionEngine | null = null;
@@ -66,7 +66,7 @@ function unknownFormats(object: KubeObject): Set<string> {
   );
 }
 
-/** A version that objects are stored in from now on stays listed until someone has migrated them. */
+/** Adds the storage version to `status.storedVersions`, where it stays until its objects are migrated. */
 function rememberStorage(definition: CustomResourceDefinition): void {
   const storage = definition.spec.versions.find((version) => version.storage)?.name;
   const status = definition.status ?? {};

@@ -26,16 +26,15 @@ type Needs = Writing & Reading & WebhookCaller & {
   readonly log: Log;
 };
 
-interface Known {
-  /** A digest of the definition's input to its resources. If it changes, they are built anew. */
+interface KnownDefinition {
+  /** A digest of the CRD fields that affect serving. When it changes, the resources are rebuilt. */
   readonly fingerprint: string;
   readonly source: DefinitionSource;
 }
 
 /**
- * Serves what CustomResourceDefinitions define, live: a change of a definition gives its resources new strategies and new
- * caches; the old caches' watches end, and their clients list again. Every apiserver does all of this by itself, from
- * its own watch cache; statuses are written by whoever is first.
+ * Serves the resources that CRDs define. A changed CRD gets new strategies and caches, which ends existing watches so
+ * that clients relist. Every apiserver runs this from its own watch cache; the first status write wins.
  */
 export class Definitions implements Subscriber {
   readonly trigger = null;
@@ -45,14 +44,14 @@ export class Definitions implements Subscriber {
   readonly #serve: Loop;
   readonly #report: Loop;
   readonly #clean: Loop;
-  /** The known definitions, by name. */
-  #known: ReadonlyMap<string, Known> = new Map();
+  /** The known CRDs, by name. */
+  #known: ReadonlyMap<string, KnownDefinition> = new Map();
   #served: ReadonlyMap<DefinitionSource, readonly DynamicResource[]> = new Map();
-  /** The state in which each group's names were last found right. */
+  /** Maps each API group to the state of its CRDs when their statuses were last reconciled. */
   #reported: ReadonlyMap<string, string> = new Map();
   #stopped = false;
 
-  /** @param idle keeps what is made of schemas */
+  /** @param idle caches the compiled schemas */
   constructor(registry: Needs, idle: IdleCache) {
     this.#registry = registry;
     this.#idle = idle;
@@ -62,7 +61,7 @@ export class Definitions implements Subscriber {
     this.#clean = new Loop("delete the instances of definitions", () => this.#cleanAll(), registry);
   }
 
-  /** Resolves when what is defined now is served. The feed must have started. */
+  /** Resolves when all existing CRDs are served. The feed must have started. */
   async start(): Promise<void> {
     this.#cache.subscribe(this);
     this.#kick();
@@ -75,18 +74,18 @@ export class Definitions implements Subscriber {
     await Promise.all([this.#serve.stop(), this.#report.stop(), this.#clean.stop()]);
   }
 
-  /** The caches of what is served. */
+  /** Returns the watch caches of all served custom resources. */
   caches(): ResourceCache[] {
     return [...this.#served.values()].flat().map(({ strategy }) => strategy.cache);
   }
 
-  /** Resolves when everything is served that any client can have seen defined; never throws. */
+  /** Waits until all CRDs at the store's current revision are served. Never rejects. */
   async caughtUp(): Promise<void> {
     try {
       await cacheAt(this.#registry.feed, await this.#registry.gate.revision());
       await this.#serve.idle();
     } catch {
-      // Without the store's word the present state is the best there is.
+      // The store is unreachable, so use the cache as it is.
     }
   }
 
@@ -96,7 +95,7 @@ export class Definitions implements Subscriber {
 
   bookmark(): void {}
 
-  /** The cache begins anew. */
+  /** Resubscribes when the cache is reset. */
   end(): void {
     if (this.#stopped) return;
     this.#cache.subscribe(this);
@@ -110,11 +109,9 @@ export class Definitions implements Subscriber {
     this.#clean.kick();
   }
 
-  /**
-   * Returns the definitions in the cache. Only changed ones are parsed, since all together may be a hundred megabytes.
-   */
+  /** Returns the cached CRDs. Only changed ones are parsed, since together they may take 100 MB. */
   #sources(): DefinitionSource[] {
-    const next = new Map<string, Known>();
+    const next = new Map<string, KnownDefinition>();
     for (const cached of this.#cache.list("")) {
       const known = this.#known.get(cached.name);
       next.set(cached.name, known?.source.cached === cached ? known : this.#read(cached, known));
@@ -123,12 +120,11 @@ export class Definitions implements Subscriber {
     return [...next.values()].map(({ source }) => source);
   }
 
-  #read(cached: CachedObject, known: Known | undefined): Known {
+  #read(cached: CachedObject, known: KnownDefinition | undefined): KnownDefinition {
     const definition = parseCached<CustomResourceDefinition>(cached);
     const { metadata, status } = definition;
     const { expressions } = this.#registry;
-    // The generation counts the changes of the specification, and the deletion. Watches must outlast the latter, so that
-    // they show the instances go.
+    // Deletion also increments the generation. Discount it, so that watches survive to see the objects deleted.
     const changes = (metadata?.generation ?? cached.revision) - (metadata?.deletionTimestamp === undefined ? 0 : 1);
     const fingerprint = JSON.stringify([metadata?.uid, changes, status?.acceptedNames]);
     if (known?.fingerprint !== fingerprint) {
@@ -173,7 +169,7 @@ export class Definitions implements Subscriber {
     });
   }
 
-  /** Names are taken within a group: where none has changed there is nothing new to say. */
+  /** Updates CRD statuses. Names conflict only within a group, so unchanged groups are skipped. */
   async #reportAll(): Promise<void> {
     const groups = new Map<string, DefinitionSource[]>();
     for (const source of this.#sources()) {

@@ -1,11 +1,11 @@
 import type { Schema } from "./schema.ts";
 
-/** @property path as errors print it: `spec.labels[a.b]` */
+/** A resolved path, formatted as in errors (`spec.labels[a.b]`), or the reason that it is invalid. */
 export type FieldPath = { readonly path: string; readonly schema: Schema | null } | { readonly problem: string };
 
 const escapes = new Map(Object.entries({ a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" }));
 
-/** Follows a rule's `fieldPath` or a selectable field through a schema: `.spec.size`, `.labels['a.b']`. */
+/** Resolves a rule's `fieldPath` or a selectable field, such as `.labels['a.b']`, against a schema. */
 export function resolveFieldPath(text: string, root: Schema, allowBrackets: boolean): FieldPath {
   const tokens = (text.match(/'(?:\\'|[^'])*'?|[.[\]]|[^.[\]]+/g) ?? []).values();
   let schema: Schema | null = root;
@@ -33,7 +33,7 @@ export function childPath(path: string, name: string): string {
   return path === "" || name === "" ? path + name : `${path}.${name}`;
 }
 
-/** An error about a whole object names no field. */
+/** Returns the path, or `<nil>` as upstream prints for an error on the root object. */
 export function orNil(path: string): string {
   return path === "" ? "<nil>" : path;
 }

@@ -6,12 +6,12 @@ type Step =
   | { readonly kind: "index"; readonly index: number }
   | { readonly kind: "all" }
   | { readonly kind: "slice"; readonly from: number; readonly to: number }
-  /** `..`: the value and everything in it. */
+  /** Recursive descent (`..`): the value and all its descendants. */
   | { readonly kind: "descend" }
-  /** Items whose `path` compares so with `value`; without an operator, that have it. */
+  /** Selects items whose `path` satisfies `operator value`, or merely exists if there is no operator. */
   | { readonly kind: "filter"; readonly path: JsonPath; readonly operator: string; readonly value: unknown };
 
-/** Far longer than any path in use, and short enough for patterns that look back. */
+/** Far longer than any real path, but short enough to bound regular expression backtracking. */
 const lengthMax = 1024;
 
 export type JsonPath = readonly Step[];
@@ -21,8 +21,8 @@ export class JsonPathError extends Error {
 }
 
 /**
- * The paths that printer columns, scales and selectable fields use: `.spec.replicas`, `.a['b\.c']`, `.list[0].x`, `.list[*].x`,
- * `.conditions[?(@.type=="Ready")].status`. @throws JsonPathError
+ * Parses the JSONPath subset used by printer columns, scale and selectable fields: `.spec.replicas`, `.a['b\.c']`,
+ * `.list[0].x`, `.list[*].x`, `.conditions[?(@.type=="Ready")].status`. @throws JsonPathError
  */
 export function parseJsonPath(text: string): JsonPath {
   if (text.length > lengthMax) throw new JsonPathError(`longer than ${lengthMax} characters`);
@@ -48,7 +48,7 @@ export function parseJsonPath(text: string): JsonPath {
   return steps;
 }
 
-/** Kubernetes stores any path that begins with a dot. One that cannot be read leads to nothing. */
+/** Returns undefined for an unparsable path. Kubernetes stores any path that starts with a dot. */
 export function tryJsonPath(text: string): JsonPath | undefined {
   try {
     return parseJsonPath(text);
@@ -102,7 +102,7 @@ function plainLiteral(literal: string): unknown {
   return Number.isNaN(number) ? literal : number;
 }
 
-/** Everything that the path leads to. */
+/** Returns all values that the path selects. */
 function findAll(path: JsonPath, value: unknown): unknown[] {
   let found: unknown[] = [value];
   for (const step of path) found = found.flatMap((each) => take(step, each));
@@ -142,7 +142,7 @@ function holds(found: unknown, operator: string, wanted: unknown): boolean {
   return operator.startsWith(isLess ? "<" : ">");
 }
 
-/** The fields that a path of the scale subresource leads through. */
+/** Splits a scale subresource path into field names. */
 export function scaleFieldNames(text: string): string[] {
   const steps = tryJsonPath(text);
   const names = steps?.flatMap((step) => step.kind === "field" ? [step.name] : []) ?? [];

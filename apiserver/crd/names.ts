@@ -4,14 +4,13 @@ import type { ResourceInfo } from "../../api/resources.ts";
 
 export interface NamesDecision {
   readonly accepted: CustomResourceDefinitionNames;
-  /** Null: no conflict. The reason is that of the last conflict found, as upstream's is. */
+  /** The last conflict found (as upstream reports), or null if there is none. */
   readonly conflict: { readonly reason: string; readonly message: string } | null;
 }
 
 /**
- * Accepts those of a definition's names that no other in its group holds. For a name that is taken, the one accepted
- * before stays.
- * @param others accepted names of the group's other definitions, and of its built-in resources
+ * Accepts each CRD name that is unused in its group. On a conflict, the previously accepted name is kept.
+ * @param others the accepted names of the group's other CRDs and built-in resources
  * @see apiextensions-apiserver pkg/controller/status/naming_controller.go
  */
 export function decideNames(
@@ -54,7 +53,7 @@ export function decideNames(
   return { accepted, conflict };
 }
 
-/** The names that others hold in a definition's group. */
+/** Returns the names used by other CRDs and built-in resources in the CRD's group. */
 export function namesInUse(
   definition: CustomResourceDefinition,
   all: readonly CustomResourceDefinition[],

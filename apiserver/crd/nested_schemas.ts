@@ -5,13 +5,13 @@ import { isRecord } from "../../api/json_value.ts";
 import { normalizeZeros } from "../../api/zero_values.ts";
 
 /**
- * The codec takes `items` and `additionalProperties` as any JSON, since they are unions. This decodes the schemas in
- * them, in place. One that cannot be decoded stays as it is, for an earlier release may have stored it.
- * @returns what is wrong with the first such one
+ * Decodes in place the schemas in union fields (`items`, `additionalProperties`), which the codec leaves as raw JSON.
+ * Invalid ones are kept, since an earlier release may have stored them.
+ * @returns the first decoding error, if any
  */
 export function decodeNestedSchemas(props: JSONSchemaProps): string | undefined {
   const problems: (string | undefined)[] = [];
-  // Go reads anything else in `items` as nothing.
+  // Go's decoder ignores a scalar in `items`.
   if (props.items !== undefined && typeof props.items !== "object") delete props.items;
   for (const name of ["items", "additionalItems", "additionalProperties"] as const) {
     const given = props[name];

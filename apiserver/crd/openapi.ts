@@ -7,7 +7,7 @@ const apiVersionText =
   "schemas to the latest internal value, and may reject unrecognized values.";
 const kindText = "Kind is a string value representing the REST resource this object represents.";
 
-/** The published schema of one version: the definition's own, with what every object has. */
+/** Returns a CRD version's published OpenAPI schema, with apiVersion, kind and metadata added. */
 export function openApiOf(info: ResourceInfo, version: CustomResourceDefinitionVersion): Json {
   const { group, kind } = info;
   const gvk = { "x-kubernetes-group-version-kind": [{ group, version: info.version, kind }] };
@@ -15,7 +15,7 @@ export function openApiOf(info: ResourceInfo, version: CustomResourceDefinitionV
   if (schema === undefined) return { type: "object", ...gvk };
   const own: JSONSchemaProps = { ...schema };
   if (own["x-kubernetes-preserve-unknown-fields"] === true && own.properties === undefined) {
-    // Upstream publishes such objects without fields, so that clients check none.
+    // Upstream publishes such a schema without properties, so that clients skip field validation.
     return { ...own, ...gvk };
   }
   const meta = { $ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta" };

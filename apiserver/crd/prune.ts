@@ -1,12 +1,12 @@
 import { isRecord, type Json } from "../../api/json_value.ts";
 import type { Schema } from "./schema.ts";
 
-/** Fields of every object at the root and of embedded resources, whatever the schema says. */
+/** Fields that root objects and embedded resources always have, regardless of the schema. */
 export const metaFields: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata"]);
 
 /**
- * Takes out of `object` what `schema` does not specify. @param report gets the path of each such field, in the order of the
- * document @see apiextensions-apiserver pkg/apiserver/schema/pruning
+ * Deletes the fields that `schema` does not specify, passing each path to `report` in document order.
+ * @see apiextensions-apiserver pkg/apiserver/schema/pruning
  */
 export function prune(object: Json, schema: Schema, report: (path: string) => void = () => {}): void {
   pruneObject(object, schema, true, "", report, schema.preserveUnknown);
@@ -14,7 +14,7 @@ export function prune(object: Json, schema: Schema, report: (path: string) => vo
 
 type Report = (path: string) => void;
 
-/** @param keep unknown fields stay: a list that preserves them says so for its items too */
+/** @param keep preserves unknown fields; list items inherit this from their list */
 export function pruneValue(value: unknown, schema: Schema | null, path: string, report: Report, keep = false): void {
   const preserves = keep || schema?.preserveUnknown === true;
   if (Array.isArray(value)) {

@@ -1,4 +1,4 @@
-/** Evaluates `x-kubernetes-validations`. */
+/** Options for evaluating `x-kubernetes-validations` rules. */
 import { Budget } from "../../api/cel/budget.ts";
 import { evaluate, type Scope, scopeOf } from "../../api/cel/evaluate.ts";
 import { PatternError } from "../../api/cel/patterns.ts";
@@ -26,9 +26,9 @@ export interface RuleOptions {
   readonly path?: string;
   /** The value's previous version. */
   readonly old?: unknown;
-  /** If given, a rule that fails for an unchanged value is a warning, unless it is a transition rule. */
+  /** Enables ratcheting: a non-transition rule that fails on an unchanged value only produces a warning. */
   readonly warn?: ((warning: string) => void) | undefined;
-  /** A rule that fails the type check is an error, and does not run. */
+  /** Reports a rule that fails type checking as an error instead of running it. */
   readonly strict?: boolean;
 }
 
@@ -43,7 +43,7 @@ interface ValueAtPath {
   readonly old: unknown;
   readonly schema: Schema;
   readonly path: string;
-  /** For a value without an old value, this is its nearest ancestor that has one. */
+  /** For a value with no old value, the nearest ancestor that has one. */
   readonly anchor?: ValueAtPath | undefined;
 }
 
@@ -126,7 +126,7 @@ class Run {
     );
   }
 
-  /** Each evaluation has a budget of its own within the object's. */
+  /** Evaluates an expression under the per-call cost limit, and deducts its cost from the object's budget. */
   #evaluate(expression: string, scope: Scope): Value | Error {
     const given = Math.min(limits.celCallBudget, this.#costLeft);
     const budget = new Budget(given);
@@ -162,7 +162,7 @@ class Run {
   }
 }
 
-/** Converts on first use. */
+/** Returns a function that lazily converts `value` to CEL and caches the result. */
 function converter(value: unknown, schema: Schema): (typed: boolean) => Value {
   const made: Value[] = [];
   return (typed) => made[Number(typed)] ??= celValue(value, schema, typed);
@@ -175,7 +175,7 @@ function errorFor(
 ): FieldError {
   const inner = resolveFieldPath(fieldPath, schema, true);
   const field = orNil(childPath(path, "path" in inner ? inner.path : ""));
-  // Objects and lists are too long to show.
+  // Omit objects and lists from the message, because they may be large.
   const shown = typeof value !== "object";
   switch (reason) {
     case "FieldValueForbidden":

@@ -4,23 +4,23 @@ import type { Matcher, Patterns } from "../../api/cel/patterns.ts";
 
 /** One node of a structural schema, in the form that pruning, defaulting and validation walk. */
 export interface Schema {
-  /** "" where any type goes. */
+  /** The JSON type, or "" if any type is allowed. */
   readonly type: string;
   readonly nullable: boolean;
   readonly intOrString: boolean;
   readonly preserveUnknown: boolean;
   readonly embedded: boolean;
   readonly properties: ReadonlyMap<string, Schema>;
-  /** Schema of values under other keys; true: any value; null: none are specified. */
+  /** The schema of additional properties; true allows any value, and null means unspecified. */
   readonly additional: Schema | true | null;
-  /** `additionalProperties: false`: other keys are not pruned, but refused. */
+  /** Set for `additionalProperties: false`, which rejects unknown keys instead of pruning them. */
   readonly closed: boolean;
   readonly items: Schema | null;
   readonly listType: "atomic" | "set" | "map";
   readonly listKeys: readonly string[];
-  /** Undefined: none. */
+  /** The default value, or undefined if there is none. */
   readonly fallback: unknown;
-  /** Whether this node or one below has a default: subtrees without one are not walked. */
+  /** Whether this node or a descendant has a default. Defaulting skips subtrees without one. */
   readonly hasDefaults: boolean;
   readonly matches: Matcher | null;
   readonly required: readonly string[];
@@ -31,7 +31,7 @@ export interface Schema {
   readonly rules: readonly ValidationRule[];
   /** Whether this node or one below has rules. */
   readonly hasRules: boolean;
-  /** Read where they are checked. */
+  /** The validation keywords, copied unchanged from the CRD. */
   readonly props: Bounds;
 }
 
@@ -55,15 +55,15 @@ const bounds = [
 
 type Bounds = Readonly<Pick<JSONSchemaProps, typeof bounds[number]>>;
 
-// Most nodes are leaves: thousands of them in one definition share these.
+// Shared empty values, which save memory because a CRD may have thousands of leaf nodes.
 const nothing: readonly never[] = [];
 const noProperties: ReadonlyMap<string, Schema> = new Map();
 const noBounds: Bounds = {};
 
-/** Compiles regular expressions, each when the first value meets it. */
+/** Compiles the `pattern` expressions, each on first use. */
 export type Matchers = Pick<Patterns, "compile">;
 
-/** @param matchers null: nothing is validated by the schema, or its expressions are known to be wrong */
+/** @param matchers null to skip `pattern` checks, if the schema is not used to validate or has bad patterns */
 export function compileSchema(props: Readonly<JSONSchemaProps>, matchers: Matchers | null): Schema {
   const compile = (inner: Readonly<JSONSchemaProps>) => compileSchema(inner, matchers);
   const properties = propertiesOf(props.properties, compile);
@@ -98,7 +98,7 @@ export function compileSchema(props: Readonly<JSONSchemaProps>, matchers: Matche
   };
 }
 
-/** Without the descriptions, which are half of most schemas. */
+/** Copies only the validation keywords, so that large descriptions are not retained. */
 function boundsOf(props: Readonly<JSONSchemaProps>): Bounds {
   if (!bounds.some((name) => props[name] !== undefined)) return noBounds;
   return Object.fromEntries(bounds.filter((name) => props[name] !== undefined).map((name) => [name, props[name]]));
@@ -123,11 +123,11 @@ function listTypeOf(props: Readonly<JSONSchemaProps>): Schema["listType"] {
 
 interface SchemaAtPath {
   readonly props: Readonly<JSONSchemaProps>;
-  /** As upstream writes it: `properties[spec].items`. */
+  /** The path in upstream's format, such as `properties[spec].items`. */
   readonly path: string;
 }
 
-/** Every schema in `props`, itself first. */
+/** Returns `props` and all its nested schemas in preorder. */
 export function allSchemas(
   props: Readonly<JSONSchemaProps>,
   path: string,

@@ -13,22 +13,22 @@ import { openApiOf } from "./openapi.ts";
 import { Rules } from "./compile_rules.ts";
 import { compileSchema, type Matchers, type Schema } from "./schema.ts";
 
-/** Everything that is made of one version's schema. */
+/** The artifacts compiled from one version's schema. */
 export interface Compiled {
   readonly schema: Schema;
   readonly applyType: ApplyType;
-  /** {@linkcode DefinitionSource.prepare} comes first. */
+  /** Requires a prior call to {@linkcode DefinitionSource.prepare}. */
   readonly rules: () => Rules;
-  /** Whether values are matched with expressions of either kind. */
+  /** Whether the schema has any regular expression or CEL rule. */
   readonly hasExpressions: boolean;
 }
 
-/** Any object of any shape: what a version without a schema means. */
+/** The schema for a version that has none. It accepts any object. */
 const anything = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
 
 /**
- * One definition as the server keeps it. Schemas are by far the most of it, and what is compiled of them many times that:
- * only who it is stays at hand, the rest is made of the watch cache's bytes when a request needs it.
+ * A CRD in memory. Schemas and their compiled forms are large, so only the outline is retained; the rest is rebuilt on
+ * demand from the watch cache's bytes.
  */
 export class DefinitionSource {
   #cached: CachedObject;
@@ -38,7 +38,7 @@ export class DefinitionSource {
   readonly #expressions: Expressions;
   readonly #compiled: Lazy<ReadonlyMap<string, Compiled>>;
 
-  /** @param definition of `cached`, which loses its schemas */
+  /** @param definition the parsed form of `cached`; its schemas are deleted in place */
   constructor(
     cached: CachedObject,
     definition: CustomResourceDefinition,
@@ -59,13 +59,13 @@ export class DefinitionSource {
     return this.#cached;
   }
 
-  /** The same specification in a newer state of the definition. */
+  /** Replaces the CRD with a newer revision that has the same spec. */
   renew(cached: CachedObject, definition: CustomResourceDefinition): void {
     this.#cached = cached;
     this.#outline = withoutSchemas(definition);
   }
 
-  /** Undefined: there is no such version. */
+  /** Returns the version's compiled schema, or undefined if the version does not exist. */
   find(version: string): Compiled | undefined {
     return this.#compiled.get().get(version);
   }
@@ -74,7 +74,7 @@ export class DefinitionSource {
     return must(this.find(version), "a served version is one of its definition's");
   }
 
-  /** Loads what validation by `version` needs. */
+  /** Loads the expression engine if validating `version` requires it. */
   async prepare(version: string): Promise<void> {
     if (this.#engine !== null || !this.compiled(version).hasExpressions) return;
     this.#engine = await this.#expressions.engine();
@@ -90,7 +90,7 @@ export class DefinitionSource {
     return openApiOf(info, must(version, "a served version is one of its definition's"));
   }
 
-  /** Names a version's schema: the same on every server, another one when it changes. */
+  /** Returns a hash of the version's schema that is identical on every server. */
   openApiHash(version: string): string {
     this.#hashes ??= new Map(
       this.#versions().map(({ name, schema }) => [name, contentHash(utf8(JSON.stringify(schema ?? null)))]),
@@ -106,7 +106,7 @@ export class DefinitionSource {
     return parseCached<CustomResourceDefinition>(this.#cached).spec.versions;
   }
 
-  /** Versions whose schemas are equal share all that is made of them. */
+  /** Compiles the schemas of all versions. Versions with equal schemas share one result. */
   #compile(): ReadonlyMap<string, Compiled> {
     const matchers: Matchers = { compile: (pattern) => this.engine.patterns.compile(pattern) };
     const made: { readonly given: unknown; readonly compiled: Compiled }[] = [];
@@ -145,7 +145,7 @@ function hasExpressions(schema: Schema): boolean {
     [allOf, anyOf, oneOf].some((branches) => branches.some(hasExpressions));
 }
 
-/** Changes the definition it is given. */
+/** Deletes the CRD's schemas, annotations and managed fields in place. */
 function withoutSchemas(definition: CustomResourceDefinition): CustomResourceDefinition {
   for (const version of definition.spec.versions) delete version.schema;
   const { metadata } = definition;

@@ -13,7 +13,7 @@ import { decideNames, namesInUse } from "./names.ts";
 
 export type StatusNeeds = Modifying & { readonly catalog: Catalog; readonly clock: Clock };
 
-/** Computes the status that `definition` should have. Pure. @param stored the built-in resources */
+/** Computes a CRD's desired status, without side effects. @param stored the built-in resources */
 export function statusOf(
   definition: CustomResourceDefinition,
   all: readonly CustomResourceDefinition[],
@@ -31,7 +31,7 @@ export function statusOf(
       ? { type: "NamesAccepted", status: "True", reason: "NoConflicts", message: "no conflicts found" }
       : { type: "NamesAccepted", status: "False", ...conflict },
   ];
-  // A definition that was once established stays so, whatever names it asks for later.
+  // An established CRD stays established, even if its names conflict later.
   if (free && !hasCondition(definition, "Established")) {
     const message = "the initial names have been accepted";
     conditions.push({ type: "Established", status: "True", reason: "InitialNamesAccepted", message });
@@ -46,7 +46,7 @@ export function statusOf(
   };
 }
 
-/** Writes the status where it is not what it should be. */
+/** Writes the CRD's status if it differs from the desired one. */
 export async function publishStatus(
   registry: StatusNeeds,
   definition: CustomResourceDefinition,
@@ -65,7 +65,7 @@ export async function publishStatus(
   });
 }
 
-/** Read, change, write. What is gone, or another object of that name by now, is left alone. */
+/** Runs a read-modify-write on a CRD. Does nothing if it was deleted or recreated with another UID. */
 export async function changeDefinition(
   registry: StatusNeeds,
   { metadata }: CustomResourceDefinition,
@@ -78,7 +78,7 @@ export async function changeDefinition(
     name: metadata?.name ?? "",
     next: ({ object }) => {
       if (object === null || object.metadata?.uid !== metadata?.uid) return { kind: "keep" };
-      // Objects under the definitions' keys were checked against their schema when they were written.
+      // The cast is safe because stored CRDs were validated when they were written.
       const changed = next(object as CustomResourceDefinition);
       return changed === null ? { kind: "keep" } : { kind: "put", object: changed };
     },

@@ -15,7 +15,7 @@ const emptyType: Readonly<Record<Level, string>> = {
 export function structuralErrors(props: Props, path: string): FieldError[] {
   const errors: FieldError[] = [];
   checkNode(props, "root", path, errors);
-  // Kubernetes asks this of the root's branches only.
+  // Kubernetes runs this check only on the root's allOf, anyOf, oneOf and not.
   for (const branch of branchesOf(props, path)) checkCovered(branch.props, props, branch.path, path, errors);
   const order = (error: FieldError) => `${error.field}: ${error.message}`;
   return errors.sort((a, b) => order(a) < order(b) ? -1 : 1);
@@ -117,7 +117,7 @@ function checkBranches(
   if (props.not !== undefined) checkNested(props.not, `${path}.not`, errors, false);
 }
 
-/** A branch may not use these keywords: it restricts values, and cannot declare fields. */
+/** Keywords forbidden inside allOf, anyOf, oneOf and not, which may only constrain values. */
 const forbiddenInBranches = [
   ["type", "must be empty to be structural"],
   ["additionalProperties", "must be undefined to be structural"],
@@ -157,7 +157,7 @@ function branchesOf(props: Props, path: string): { props: Props; path: string }[
   return props.not === undefined ? lists : [...lists, { props: props.not, path: `${path}.not` }];
 }
 
-/** Every field that a branch speaks of must be specified outside of branches too. */
+/** Checks that every field used inside allOf, anyOf, oneOf or not is also declared outside them. */
 function checkCovered(branch: Props, whole: Props | undefined, at: string, path: string, errors: FieldError[]): void {
   if (whole === undefined) {
     errors.push(required(path, `because it is defined in ${at}`));

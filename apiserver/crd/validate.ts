@@ -1,4 +1,4 @@
-/** Validates a value by its schema's types and bounds, as kube-openapi's validator does and in its words. */
+/** Validates values against a schema's types and bounds, with kube-openapi's behavior and messages. */
 import {
   type FieldError,
   invalid,
@@ -17,8 +17,8 @@ import { childPath, orNil } from "./field_path.ts";
 import type { Schema } from "./schema.ts";
 
 /**
- * @param base the value's path: it leads the errors' fields, and is not part of their messages
- * @param old the value it replaces: what has not changed is not complained about (KEP-4008)
+ * @param base the value's path, which prefixes each error's field but not its message
+ * @param old the previous value; unchanged parts are not validated (KEP-4008)
  */
 export function validateValue(value: unknown, schema: Schema, base: string, old?: unknown): FieldError[] {
   const run = new Run(base);
@@ -26,7 +26,7 @@ export function validateValue(value: unknown, schema: Schema, base: string, old?
   return run.errors;
 }
 
-/** Other formats are ignored. */
+/** Returns whether the format is validated for this type. Unknown formats are ignored. */
 export function isKnownFormat(type: string, format: string): boolean {
   if (type === "integer") return format === "int32" || format === "int64";
   if (type === "number") return format === "float" || format === "double";
@@ -60,9 +60,7 @@ function isMultiple(value: number | bigint, factor: number): boolean {
 class Run {
   readonly errors: FieldError[] = [];
   readonly #base: string;
-  /**
-   * Counts the values checked. Among several branches that fail, the one that applied to the most values is reported.
-   */
+  /** Counts the values checked. If all branches fail, the one that checked the most is reported. */
   #visited = 0;
 
   constructor(base: string) {
@@ -93,7 +91,7 @@ class Run {
     this.errors.push(invalid(this.#field(path), shown, `${path} in body should ${text}`));
   }
 
-  /** Kubernetes reports these at no path. */
+  /** Adds an error without a field path, as Kubernetes does for these checks. */
   #fail(text: string): void {
     this.errors.push(invalid(this.#field(""), "", text));
   }
@@ -112,7 +110,7 @@ class Run {
     if (format !== "" && found !== "array") {
       this.#wrongType(path, format, found === "integer" ? "int64" : found === "number" ? "float64" : "");
     } else if (wanted !== "" && !(found === "null" && schema.nullable) && !(format !== "" && wanted === "string")) {
-      // Kubernetes lets a list pass for a string that has a format.
+      // The last condition mirrors Kubernetes, which accepts a list for a string that has a format.
       this.#wrongType(path, wanted, found);
     }
   }
@@ -136,7 +134,7 @@ class Run {
       this.#fail(`${what} value must be of type ${type} ${form} in ${path}`);
       return false;
     };
-    // For a whole number, Kubernetes cuts a bound's fraction off.
+    // Kubernetes truncates a fractional bound when the value is an integer.
     const bound = (limit: number, what: string) => fits(limit, what) && isInteger(value) ? Math.trunc(limit) : limit;
     fits(value, "Checked");
     if (multipleOf !== undefined) {
@@ -181,7 +179,7 @@ class Run {
     }
   }
 
-  /** allOf, anyOf, oneOf and not. */
+  /** Checks the allOf, anyOf, oneOf and not keywords. */
   #branches(value: unknown, { allOf, anyOf, oneOf, not }: Schema, path: string): void {
     if (allOf.length + anyOf.length + oneOf.length === 0 && not === null) return;
     const attempt = (branch: Schema) => {

@@ -1,4 +1,4 @@
-/** A schema's defaults must be valid values. @see apiextensions-apiserver pkg/apiserver/schema/defaulting */
+/** Validates the default values in a schema. @see apiextensions-apiserver pkg/apiserver/schema/defaulting */
 import { aggregateText, type FieldError, invalid } from "../../api/field_errors.ts";
 import { clone, sortKeys } from "../../api/json_value.ts";
 import type { Rules } from "./compile_rules.ts";
@@ -8,15 +8,15 @@ import type { Schema } from "./schema.ts";
 import { validateValue } from "./validate.ts";
 import { embeddedErrors, resourceErrors } from "./validate_extensions.ts";
 
-/** Builds the resource around a value that lies in its apiVersion, kind or metadata. */
+/** Wraps a value from within apiVersion, kind or metadata in its enclosing resource object. */
 type Surround = (value: unknown) => object;
 
 export function defaultErrors(root: Schema, path: string, rules: Rules): FieldError[] {
-  // Kubernetes does not look at the defaults below additionalProperties.
+  // As in Kubernetes, defaults under additionalProperties are not checked.
   function visit(schema: Schema | null, at: string, surround?: Surround): FieldError[] {
     if (schema === null || !schema.hasDefaults) return [];
     const isResource = schema === root || schema.embedded;
-    // Nor does it check the type of an int-or-string's default.
+    // Kubernetes does not check the type of an int-or-string default.
     const own = { ...schema, embedded: isResource, intOrString: false };
     return [
       ...schema.fallback === undefined
@@ -32,7 +32,7 @@ export function defaultErrors(root: Schema, path: string, rules: Rules): FieldEr
   return visit(root, path);
 }
 
-/** Each check runs only if those before it have passed. */
+/** Validates a default's metadata, then its schema, then its CEL rules, stopping at the first failure. */
 function valueErrors(
   schema: Schema,
   path: string,
@@ -54,7 +54,7 @@ function valueErrors(
   return [...errors, ...found.length === 0 ? byRules() : found];
 }
 
-/** A default must pass both as a value that stays, and as a new one. */
+/** Runs the CEL rules on a default twice: as an unchanged value and as a new one. */
 function ruleErrors(schema: Schema, at: string, rules: Rules): FieldError[] {
   const options = { path: `${at}.default`, strict: true };
   const errors = checkRules(schema.fallback, schema, rules, { ...options, old: schema.fallback });

@@ -1,4 +1,4 @@
-/** A definition beyond its metadata. @see apiextensions-apiserver pkg/apis/apiextensions/validation */
+/** Validates a CRD apart from its metadata. @see apiextensions-apiserver pkg/apis/apiextensions/validation */
 import type { ExpressionEngine } from "../../api/cel/expressions.ts";
 import { hasCondition } from "../../api/conditions.ts";
 import { type FieldError, forbidden, invalid, required } from "../../api/field_errors.ts";
@@ -11,7 +11,10 @@ import { allSchemas } from "./schema.ts";
 import { kindProblem } from "./validate_extensions.ts";
 import { labelErrors, versionsErrors } from "./validate_versions.ts";
 
-/** @param old of an update @throws ApiError 400 for a schema that cannot be decoded */
+/**
+ * @param old the stored CRD, on update
+ * @throws ApiError 400 for a schema that cannot be decoded
+ */
 export function validateDefinition(
   definition: Definition,
   old: Definition | undefined,
@@ -89,7 +92,7 @@ function approvalState({ metadata }: Definition): "missing" | "given" | "invalid
   return value.startsWith("unapproved") || /^[a-z][a-z\d+.-]*:\/\/[^\s/]+($|\/)/i.test(value) ? "given" : "invalid";
 }
 
-/** The Kubernetes project's own groups need its approval. */
+/** Requires the API approval annotation on CRDs in the k8s.io and kubernetes.io groups. */
 function approvalErrors(definition: Definition, old: Definition | undefined): FieldError[] {
   const state = approvalState(definition);
   const isProtected = /(^|\.)(k8s|kubernetes)\.io$/.test(definition.spec.group);
@@ -130,7 +133,7 @@ function conversionErrors({ spec: { conversion } }: Definition, old: Definition 
       ...versions.length === 0 ? [] : [forbidden(versionsPath, text)],
     ];
   }
-  // A new definition may carry a placeholder that an injector replaces; a working bundle may not become one.
+  // A placeholder caBundle is allowed until it is injected, but a valid one may not become invalid.
   const oldBundle = old?.spec.conversion?.webhook?.clientConfig?.caBundle;
   const mustBeValid = old !== undefined && hasCondition(old, "Established") && isValidBundle(oldBundle);
   const unreadable = "unable to load root certificates: unable to parse bytes as PEM block";
@@ -145,7 +148,7 @@ function conversionErrors({ spec: { conversion } }: Definition, old: Definition 
   ];
 }
 
-/** Empty, or with a PEM block that begins like a certificate. @param bundle base64 */
+/** Returns whether a base64 CA bundle is empty or contains a plausible PEM certificate. */
 function isValidBundle(bundle = ""): boolean {
   return bundle === "" || /-----BEGIN CERTIFICATE-----\s+MI[^-]+-----END CERTIFICATE-----/.test(atob(bundle));
 }

@@ -36,7 +36,7 @@ export function walkValue(
   }
 }
 
-/** Each repeated item of a set, and each repeated key of a map list, is reported once. */
+/** Reports duplicate items in `set` lists and duplicate keys in `map` lists, once per value. */
 export function listTypeErrors(root: unknown, rootSchema: Schema): FieldError[] {
   const errors: FieldError[] = [];
   walkValue(root, rootSchema, "", (list, { listType, listKeys }, path) => {
@@ -62,7 +62,7 @@ function pick(item: Json, keys: readonly string[]): Json {
   return Object.fromEntries(keys.filter((key) => Object.hasOwn(item, key)).map((key) => [key, item[key]]));
 }
 
-/** The apiVersion, kind and metadata of every embedded resource. */
+/** Validates the apiVersion, kind and metadata of every embedded resource. */
 export function embeddedErrors(root: unknown, rootSchema: Schema, base: string): FieldError[] {
   const errors: FieldError[] = [];
   walkValue(root, rootSchema, base, (value, { embedded }, path) => {
@@ -92,13 +92,13 @@ export function resourceErrors({ apiVersion, kind, metadata }: Json, path: strin
   ];
 }
 
-/** "" for a valid name of a kind. */
+/** Returns why a kind name is invalid, or "" if it is valid. */
 export function kindProblem(kind: string): string {
   const problems = dns1035Label(kind.toLowerCase());
   return problems.length === 0 ? "" : `may have mixed case, but should otherwise match: ${problems.join(",")}`;
 }
 
-/** An embedded resource needs no name, and may have any namespace. */
+/** Validates an embedded resource's metadata, in which the name and namespace are optional. */
 function metadataErrors(given: unknown, path: string): FieldError[] {
   try {
     const meta: ObjectMeta = decodeTyped(given, objectMeta).object;

@@ -1,4 +1,4 @@
-/** The keywords of each node of a definition's schema: which are supported, and which go together. */
+/** Validates the keywords of each node in a CRD schema, rejecting unsupported ones and combinations. */
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../api/field_errors.ts";
 import type { JSONSchemaProps, ValidationRule } from "../../api/gen/types.ts";
 import { isRecord } from "../../api/json_value.ts";
@@ -12,7 +12,7 @@ type Props = Readonly<JSONSchemaProps>;
 const unsupported = ["$ref", "additionalItems", "definitions", "dependencies", "id", "patternProperties"] as const;
 const types = ["array", "boolean", "integer", "number", "object", "string"];
 
-/** Whether a node uses what a structural schema cannot express at all. */
+/** Returns whether a node uses a feature that structural schemas do not support. */
 export function isInexpressible(props: Props): boolean {
   return unsupported.some((name) => props[name] !== undefined && props[name] !== "") || props.$schema !== undefined ||
     isTuple(props) || props["x-kubernetes-preserve-unknown-fields"] === false;
@@ -53,7 +53,7 @@ export function keywordErrors(props: Props, path: string): FieldError[] {
   );
 }
 
-/** Required where the value is absent, and else invalid. */
+/** Returns a Required error if the value is missing, or else an Invalid error. */
 function wrongValue(path: string, value: string | undefined, text: string): FieldError {
   return value === undefined ? required(path, text) : invalid(path, value, text);
 }
@@ -129,7 +129,7 @@ function mapListErrors(props: Props, items: Props | undefined, path: string): Fi
   return errors;
 }
 
-/** Reports the keywords that may not stand below a resource's apiVersion, kind and metadata. */
+/** Reports keywords that are forbidden under a resource's apiVersion, kind and metadata. */
 export function metaFieldErrors({ properties = {} }: Props, path: string, isRoot: boolean): FieldError[] {
   return Object.entries(properties).filter(([name]) => metaFields.has(name)).flatMap(([name, field]) => {
     const start = `${path}.properties[${name}]`;
@@ -155,7 +155,7 @@ function isBlank(text: string | undefined): boolean {
   return text?.trim() === "";
 }
 
-/** A rule's fields, short of compiling it. */
+/** Validates a CEL rule's fields without compiling it. */
 function ruleErrors(given: ValidationRule, path: string, schema: () => Schema): FieldError[] {
   const { rule, message, messageExpression, reason, fieldPath } = given;
   const [blank, broken] = ["must be non-empty if specified", "must not contain line breaks"];

@@ -20,13 +20,13 @@ export function resourceValidation(
   namespaced: boolean,
   scale: CustomResourceSubresourceScale | undefined,
 ): Validation {
-  /** @param errors those found so far */
+  /** Adds list type and CEL rule errors to `errors`. */
   function withRules(errors: FieldError[], object: KubeObject, old?: KubeObject, warn?: Warn): FieldError[] {
     const { schema, rules } = compiled();
     const lists = listTypeErrors(object, schema);
     if (lists.length > 0 && listTypeErrors(old, schema).length === 0) errors.push(...lists);
     if (!schema.hasRules) return errors;
-    // Rules rely on types, and their cost on sizes.
+    // Skip CEL rules after type or size errors, since rules assume valid types and bounded sizes.
     if (errors.some(({ reason }) => /NotSupported|Required|TooLong|TooMany|TypeInvalid/.test(reason))) {
       const text = "some validation rules were not checked because the object was invalid; " +
         "correct the existing errors to complete validation";
@@ -69,7 +69,7 @@ export function resourceValidation(
   };
 }
 
-/** Leaves out what is wrong with the stored object too: an earlier release may have let it in. */
+/** Returns only the errors that the stored object does not have, since an earlier release may have allowed them. */
 function newErrors(check: (object: KubeObject) => FieldError[], object: KubeObject, old: KubeObject): FieldError[] {
   const errors = check(object);
   const known = new Set(errors.length === 0 ? [] : check(old).map(fieldErrorText));
@@ -102,7 +102,7 @@ function goType(value: unknown): string {
   return typeof value === "bigint" || Number.isSafeInteger(value) ? "int64" : "float64";
 }
 
-/** Why the field at `path` cannot be read as the Go type `wanted`. An absent one can. */
+/** Returns an error message if the field at `path` exists but does not have the Go type `wanted`. */
 function accessProblem(object: KubeObject, path: string, wanted: string): string | undefined {
   const problem = (names: readonly string[], value: unknown, type: string) =>
     `.${names.join(".")} accessor error: ${goValue(value)} is of the type ${goType(value)}, expected ${type}`;

@@ -10,9 +10,9 @@ import type { Schema } from "./schema.ts";
 interface SchemaNode {
   readonly schema: Schema;
   readonly path: string;
-  /** How many values of the schema one object can have; undefined where a list or map above has no limit. */
+  /** The maximum occurrences of this node per object, or undefined under an unbounded list or map. */
   readonly count: number | undefined;
-  /** The outermost list above whose items cannot be matched with the old ones. */
+  /** The path of the outermost enclosing list whose items cannot be correlated with old values. */
   readonly uncorrelatable?: string | undefined;
 }
 
@@ -21,7 +21,7 @@ interface Cost {
   readonly cost: number;
 }
 
-/** @param faulty the paths of nodes with other errors: the rules at and above them are not compiled */
+/** @param faulty the paths of nodes with other errors; rules on them and their ancestors are skipped */
 export function ruleErrors(
   root: Schema,
   path: string,
@@ -64,7 +64,7 @@ function* placesWithRules(place: SchemaNode): Generator<SchemaNode> {
   if (schema.rules.length > 0) yield place;
 }
 
-/** @param costs gets those of the rule */
+/** Returns one rule's errors, and appends its estimated costs to `costs`. */
 function errorsOf(compiled: CompiledRule, path: string, place: SchemaNode, costs: Cost[]): FieldError[] {
   const { rule, problem, messageProblem } = compiled;
   const errors: FieldError[] = [];
@@ -90,7 +90,7 @@ function errorsOf(compiled: CompiledRule, path: string, place: SchemaNode, costs
   return errors;
 }
 
-/** Shows the rule as Go prints its internal type. */
+/** Builds an Invalid error that prints the rule like upstream's internal Go type. */
 function invalidRule(field: string, rule: ValidationRule, problem: string): FieldError {
   const shown = JSON.stringify({
     Rule: rule.rule,
@@ -103,15 +103,15 @@ function invalidRule(field: string, rule: ValidationRule, problem: string): Fiel
   return { reason: "FieldValueInvalid", field, message: `Invalid value: ${shown}: ${problem}` };
 }
 
-/** Names the four dearest rules, of those that take a hundredth of the limit. */
+/** Checks the total cost. If it is too high, also reports the four costliest rules at 1% of the limit or more. */
 function totalErrors(costs: readonly Cost[], path: string): FieldError[] {
   const limit = limits.celSchemaEstimate;
   const total = costs.reduce((sum, { cost }) => sum + cost, 0);
   if (total <= limit) return [];
-  const dearest = costs.filter(({ cost }) => cost >= limit / 100).sort((a, b) => b.cost - a.cost).slice(0, 4);
+  const costliest = costs.filter(({ cost }) => cost >= limit / 100).sort((a, b) => b.cost - a.cost).slice(0, 4);
   const share = "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema";
   const subject = "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema";
-  return [...dearest.map((each) => forbidden(each.path, share)), forbidden(path, excessText(subject, total / limit))];
+  return [...costliest.map((each) => forbidden(each.path, share)), forbidden(path, excessText(subject, total / limit))];
 }
 
 function excessText(subject: string, factor: number): string {

@@ -10,7 +10,7 @@ import { defaultErrors } from "./validate_defaults.ts";
 import { isInexpressible, keywordErrors, metaFieldErrors } from "./validate_keywords.ts";
 import { ruleErrors } from "./validate_rules.ts";
 
-/** Beside the keywords' errors, those of the first stage that fails: structure, defaults, rules. */
+/** Returns keyword errors, plus the errors of the first failing stage among structure, defaults and rules. */
 export function schemaErrors(root: JSONSchemaProps, path: string, engine: ExpressionEngine): FieldError[] {
   const all = allSchemas(root, path);
   const faults = all.flatMap((node) => keywordErrors(node.props, node.path).map((error) => ({ error, at: node.path })))
@@ -41,15 +41,15 @@ function patternErrors(pattern: string | undefined, path: string, patterns: Patt
 }
 
 /**
- * The keywords allowed at the root, by the names of Go's fields. The status is validated by itself, so nothing at the
- * root may constrain it.
+ * The root keywords (as Go field names) allowed with a status subresource. The status is validated on its own, so the
+ * root must not constrain it.
  */
 const allowedWithStatus =
   ("Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength " +
     "MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example " +
     "XPreserveUnknownFields XValidations").split(" ");
 
-/** For a version with the status subresource. */
+/** Validates the schema root of a version that has the status subresource. */
 export function statusRootErrors(root: JSONSchemaProps, path: string): FieldError[] {
   const where = "at the root of the schema if the status subresource is enabled";
   if ((root.type ?? "object") !== "object") {

@@ -1,4 +1,4 @@
-/** `spec.versions` of a definition. */
+/** Validates a CRD's `spec.versions`. */
 import type { ExpressionEngine } from "../../api/cel/expressions.ts";
 import { duplicate, type FieldError, fieldErrorText, invalid, required, tooMany } from "../../api/field_errors.ts";
 import type {
@@ -56,7 +56,7 @@ export function versionsErrors(
   ];
 }
 
-/** As Kubernetes shows them, but for the parts that differ between the versions, which may be megabytes. */
+/** Formats versions like upstream's internal type, omitting schemas and other potentially huge fields. */
 function internalForm(versions: readonly Version[]): unknown {
   return versions.length === 0 ? null : versions.map((it) => ({
     Name: it.name,
@@ -80,7 +80,7 @@ function isShared(versions: readonly Version[], part: keyof Version): boolean {
   return versions.every((version) => equalJson(version[part], versions[0]?.[part]));
 }
 
-/** A part that all versions have in common is reported once, where apiextensions.k8s.io/v1beta1 kept it. */
+/** Checks one field of each version. If all versions share it, errors are reported once at its v1beta1 path. */
 function eachPart(
   versions: readonly Version[],
   part: keyof Version,
@@ -92,7 +92,7 @@ function eachPart(
   return versions.slice(0, 1).flatMap((it) => check(it, `spec.${part === "schema" ? "validation" : part}`, versions));
 }
 
-/** A schema keeps the faults that it was stored with; an unchanged one is not checked again. */
+/** Validates a version's schema, tolerating errors that the stored schema already has. */
 function versionSchemaErrors(
   { schema: { openAPIV3Schema: schema } = {} }: Version,
   at: string,
@@ -132,7 +132,7 @@ function jsonPathErrors(text: string, path: string): FieldError[] {
 
 function subresourceErrors({ subresources = {} }: Version, path: string, stored: readonly Version[]): FieldError[] {
   const { status = {}, scale } = subresources;
-  // The codec takes any JSON here.
+  // The codec accepts any JSON for `status`, so check its type here.
   if (!isRecord(status) && !stored.some((version) => equalJson(version.subresources?.status, status))) {
     const field =
       "CustomResourceSubresources.spec.versions.subresources.status of type v1.CustomResourceSubresourceStatus";
@@ -179,7 +179,7 @@ function columnErrors(column: CustomResourceColumnDefinition, path: string): Fie
 
 const selectableFieldsMax = 8;
 
-/** @param isCommon whether all versions have the same */
+/** @param isCommon whether all versions share the same schema, and the same selectable fields */
 function selectableErrors(
   version: Version,
   path: string,
@@ -187,7 +187,7 @@ function selectableErrors(
 ): FieldError[] {
   const props: JSONSchemaProps | undefined = version.schema?.openAPIV3Schema;
   if (version.selectableFields === undefined) return [];
-  // Kubernetes looks for the schema at the level where it keeps the fields: common to all versions, or each one's own.
+  // Kubernetes requires the schema and the selectable fields to be both shared or both per version.
   if (props === undefined || isCommon.fields !== isCommon.schema) {
     const schemaName = isCommon.fields ? "validations.schema is" : "`version.schema.openAPIV3Schema` is not";
     return [invalid(path, "", `may only be set when ${schemaName} included`)];

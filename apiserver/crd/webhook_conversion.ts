@@ -8,12 +8,15 @@ import { limits } from "../limits.ts";
 import type { WebhookCaller } from "../webhook_client.ts";
 import { askWebhook, UnreachableError } from "../webhook_client.ts";
 
-/** Objects of any versions of one definition as objects of one version, in the same order. @throws ApiError 500 */
+/** Converts custom resources of any version to `apiVersion`, preserving their order. @throws ApiError 500 */
 export type Convert = (objects: readonly KubeObject[], apiVersion: string) => Promise<KubeObject[]>;
 
 const timeoutSeconds = 30;
 
-/** Null: the definition's versions differ in name alone. @see apiextensions-apiserver pkg/apiserver/conversion */
+/**
+ * Creates the CRD's webhook converter, or returns null if it has no conversion webhook.
+ * @see apiextensions-apiserver pkg/apiserver/conversion
+ */
 export function webhookConversion(registry: WebhookCaller, definition: CustomResourceDefinition): Convert | null {
   const { conversion } = definition.spec;
   const { webhook } = conversion ?? {};
@@ -30,7 +33,7 @@ export function webhookConversion(registry: WebhookCaller, definition: CustomRes
       const request = { uid, desiredAPIVersion: apiVersion, objects: batch };
       const body = jsonText({ kind: "ConversionReview", apiVersion: review, request });
       const what = `conversion webhook for ${gvk(batch[0] ?? {})}`;
-      const answers = await answered(what, async () => {
+      const answers = await withWebhookErrors(what, async () => {
         const answer = await askWebhook(registry, place, body, timeoutSeconds);
         return convertedObjects(answer, review, version === "v1" ? uid : null);
       });
@@ -43,7 +46,7 @@ export function webhookConversion(registry: WebhookCaller, definition: CustomRes
   };
 }
 
-async function answered<T>(what: string, ask: () => Promise<T>): Promise<T> {
+async function withWebhookErrors<T>(what: string, ask: () => Promise<T>): Promise<T> {
   try {
     return await ask();
   } catch (error) {
@@ -52,17 +55,17 @@ async function answered<T>(what: string, ask: () => Promise<T>): Promise<T> {
   }
 }
 
-/** As Go prints a GroupVersionKind. */
+/** Formats an object's type as Go prints a GroupVersionKind. */
 function gvk(object: KubeObject): string {
   return `${object.apiVersion ?? ""}, Kind=${object.kind ?? ""}`;
 }
 
-/** @param uid null: v1beta1, whose answers are not checked for it */
+/** @param uid the expected response UID, or null for v1beta1, whose responses are not checked for it */
 function convertedObjects(answer: unknown, apiVersion: string, uid: string | null): readonly unknown[] {
-  const told = `${text(dig(answer, "apiVersion"))}, Kind=${text(dig(answer, "kind"))}`;
+  const receivedType = `${text(dig(answer, "apiVersion"))}, Kind=${text(dig(answer, "kind"))}`;
   const wanted = `${apiVersion}, Kind=ConversionReview`;
-  if (uid !== null && told !== wanted) {
-    throw new UnreachableError(`expected webhook response of ${wanted}, got ${told}`);
+  if (uid !== null && receivedType !== wanted) {
+    throw new UnreachableError(`expected webhook response of ${wanted}, got ${receivedType}`);
   }
   const response = dig(answer, "response");
   if (!isRecord(response)) throw new UnreachableError("no response provided");
@@ -80,7 +83,7 @@ function convertedObjects(answer: unknown, apiVersion: string, uid: string | nul
   return convertedObjects;
 }
 
-/** A webhook may change everything but what the object is: of its metadata only labels and annotations. */
+/** Validates a converted object. A webhook may change no metadata except labels and annotations. */
 function accept(original: KubeObject, answer: unknown, apiVersion: string): KubeObject {
   const what = `conversion webhook for ${gvk(original)} returned invalid`;
   if (!isRecord(answer)) throw plainFailure(`${what} object at index 0: it is not an object`);

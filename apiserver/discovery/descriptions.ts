@@ -1,12 +1,12 @@
 import { findSchema } from "../../api/schema.ts";
 import { isRecord, type Json, record } from "../../api/json_value.ts";
 
-/** The text of a class's TypeScript declaration in the types package; undefined where the package is not at hand. */
+/** Returns a class's TypeScript declaration from the types package, or undefined if it is not installed. */
 export type DeclarationOf = (className: string) => string | undefined;
 
 /**
- * Puts what Kubernetes says of a type and its fields into its schema: the comments of the pinned types package, read when a
- * client asks. They are not ours, so they are not in this repository. @param schema changed, and returned
+ * Adds type and field descriptions to `schema` in place, and returns it. They are read on demand from the pinned types
+ * package, because this repository does not include upstream's text.
  */
 export function describeSchema(type: string, schema: Json, declarationOf: DeclarationOf): Json {
   const className = findSchema(type)?.className;
@@ -26,7 +26,7 @@ interface Comments {
   readonly fields: ReadonlyMap<string, string>;
 }
 
-/** The comments of one generated declaration: of the class, and of each quoted property. */
+/** Extracts the doc comments of the class and its properties from a generated declaration. */
 export function readComments(declaration: string): Comments {
   const start = declaration.indexOf("export declare class");
   const above = declaration.slice(0, Math.max(start, 0));

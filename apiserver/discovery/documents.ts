@@ -13,13 +13,13 @@ import { compareVersions } from "./versions.ts";
 export interface Served {
   readonly resources: readonly ResourceInfo[];
   readonly remotes: readonly RemoteVersion[];
-  /** Whether definitions brought a group version. */
+  /** Returns whether the group version comes from CRDs. */
   isDynamic(group: string, version: string): boolean;
   /** Returns the strategy of a custom resource. */
   strategy(info: ResourceInfo): Strategy | undefined;
 }
 
-/** GET /api. @param address `host:port` that clients of this network reach */
+/** Builds the response to GET /api. @param address the `host:port` that clients should use */
 export function apiVersions({ resources }: Served, address: string): Json {
   return {
     kind: "APIVersions",
@@ -28,19 +28,19 @@ export function apiVersions({ resources }: Served, address: string): Json {
   };
 }
 
-/** GET /apis */
+/** Builds the response to GET /apis. */
 export function apiGroupList(served: Served): Json {
   const groups = groupsOf(served).filter(({ name }) => name !== "").map(groupOf);
   return { kind: "APIGroupList", apiVersion: "v1", groups };
 }
 
-/** GET /apis/GROUP; null when there is no such group. */
+/** Builds the response to GET /apis/GROUP, or returns null if the group does not exist. */
 export function apiGroup(served: Served, group: string): Json | null {
   const found = groupsOf(served).find(({ name }) => name === group && name !== "");
   return found === undefined ? null : { kind: "APIGroup", apiVersion: "v1", ...groupOf(found) };
 }
 
-/** One version of a group: this server's own, or another's. */
+/** One version of a group, served either locally or by an extension apiserver. */
 interface Version {
   readonly version: string;
   readonly priority: Priority;
@@ -50,11 +50,11 @@ interface Version {
 
 interface Group {
   readonly name: string;
-  /** The preferred one first. */
+  /** The versions, with the preferred one first. */
   readonly versions: readonly Version[];
 }
 
-/** Groups by the highest priority that a version of theirs has, then by name. */
+/** Returns the groups, sorted by their highest version's group priority and then by name. */
 function groupsOf(served: Served): Group[] {
   const groups = new Map<string, Version[]>();
   const add = (group: string, version: Version) => {
@@ -83,7 +83,7 @@ function groupOf({ name, versions }: Group): Json {
   return { name, versions: all, preferredVersion: all[0] };
 }
 
-/** GET /api/v1 and /apis/GROUP/VERSION; null when not served. */
+/** Builds the response to GET /api/v1 or /apis/GROUP/VERSION, or returns null if it is not served. */
 export function apiResourceList(served: Served, group: string, version: string): Json | null {
   const found = groupVersions(served.resources).find((it) => it.group === group && it.version === version);
   if (found === undefined) return null;
@@ -106,7 +106,7 @@ export function apiResourceList(served: Served, group: string, version: string):
   };
 }
 
-/** Changes when the version that is stored does: storage migrators look at it. */
+/** Returns a hash of the storage version, which storage migrators use to detect a change. */
 function storageVersionHash(served: Served, info: ResourceInfo): string {
   const { group, version, kind } = served.strategy(info)?.cache.resource.form?.info ??
     kinds.find((it) => it.info === info)?.storedAs?.kind.info ?? info;
@@ -134,8 +134,8 @@ function shortAndCategories(info: ResourceInfo): Json {
 }
 
 /**
- * Aggregated discovery (KEP-3352): everything below /api (`core`) or /apis in one document.
- * @param version of apidiscovery.k8s.io
+ * Builds the aggregated discovery document (KEP-3352) for /api (if `core`) or /apis.
+ * @param version the version of apidiscovery.k8s.io
  */
 export function aggregated(served: Served, core: boolean, version: "v2" | "v2beta1"): Json {
   return {
@@ -173,7 +173,7 @@ function discoveryEntry(info: ResourceInfo, isCustom: boolean): Json {
   };
 }
 
-/** GET /version. */
+/** Builds the response to GET /version. */
 export function versionDocument(gitVersion: string): Json {
   const [, major = "1", minor = "0"] = /^v(\d+)\.(\d+)/.exec(gitVersion) ?? [];
   return {

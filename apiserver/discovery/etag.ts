@@ -1,4 +1,4 @@
-/** A short hash of a document, the same on every apiserver: names a version of the document, proves nothing. */
+/** Returns a deterministic, non-cryptographic hash of a document, for use as an ETag. */
 export function contentHash(bytes: Uint8Array): string {
   let a = 0x811c9dc5;
   let b = 0x1000193;

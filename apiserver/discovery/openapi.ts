@@ -14,29 +14,29 @@ import { type Dialect, openApiSchema, typeClosure } from "./openapi_schema.ts";
 import { type GroupVersion, groupVersions, subresourceOf } from "./resources.ts";
 
 export interface Document {
-  /** JSON. */
+  /** Returns the document as JSON. */
   readonly bytes: () => Bytes;
-  /** The hash of the document without its descriptions: the index needs every hash, and descriptions are read late. */
+  /** Excludes descriptions, so that the index can list every hash without loading them. */
   readonly hash: string;
-  /** The same in gnostic's protobuf form. */
+  /** Returns the document in gnostic's protobuf format. */
   readonly protobuf: () => Bytes;
 }
 
-/** Schemas by type name, each made when it is written. */
+/** Maps type names to functions that build their schemas on demand. */
 type Schemas = ReadonlyMap<string, () => Json>;
 
-/** `api/v1` or `apis/apps/v1`: how the index names a group version. */
+/** Returns the group version's path in the OpenAPI index, such as `api/v1` or `apis/apps/v1`. */
 function pathName(it: GroupVersion): string {
   return it.group === "" ? `api/${it.version}` : `apis/${apiVersionOf(it)}`;
 }
 
 /**
- * OpenAPI documents, made when somebody asks. Their hashes are kept, those of built-in kinds for good, the others until the
- * catalog changes; the documents themselves, tens of megabytes, as long as somebody reads them.
+ * Builds OpenAPI documents on demand. Hashes are cached (for custom resources, until the catalog changes). The
+ * documents take tens of megabytes, so they are evicted when idle.
  */
 export class OpenApiDocuments {
   readonly #version: string;
-  readonly #v3 = new Map<string, Kept>();
+  readonly #v3 = new Map<string, CachedDocument>();
   readonly #catalog: Catalog;
   readonly #idle: IdleCache;
   #v2: Lazy<Document>;
@@ -44,7 +44,6 @@ export class OpenApiDocuments {
 
   readonly #declarationOf: DeclarationOf | undefined;
 
-  /** @param idle keeps documents */
   constructor(version: string, catalog: Catalog, idle: IdleCache, declarationOf?: DeclarationOf) {
     this.#version = version;
     this.#catalog = catalog;
@@ -53,7 +52,7 @@ export class OpenApiDocuments {
     this.#v2 = idle.lazily(() => this.#makeV2());
   }
 
-  /** GET /openapi/v3. */
+  /** Builds the response to GET /openapi/v3. */
   index(): Json {
     const paths: Json = {};
     for (const it of this.#groupVersions()) {
@@ -68,13 +67,13 @@ export class OpenApiDocuments {
     return { paths };
   }
 
-  /** @param name as in the index; undefined when not served */
+  /** Returns the v3 document for a path from the index, or undefined if it is not served. */
   groupVersion(name: string): Document | undefined {
     const found = this.#groupVersions().find((it) => pathName(it) === name);
     return found === undefined ? undefined : this.#documentOf(found);
   }
 
-  /** GET /openapi/v2, JSON form. */
+  /** Returns the document for GET /openapi/v2. */
   v2(): Document {
     this.#groupVersions();
     return this.#v2.get();
@@ -90,7 +89,7 @@ export class OpenApiDocuments {
       paths: pathsOf([it], "v3"),
     };
     const write = (schemas: Schemas) => writeDocument(head, ["components", "schemas"], schemas);
-    // Where definitions bring schemas, the names of those stand for them: else every index would read all definitions.
+    // Hash custom schemas by their own hashes, so that building the index does not parse every CRD.
     const hash = contentHash(
       write(schemasOf([it], "v3", this.#catalog, (dynamic) => ({ hash: dynamic.openApiHash() }))),
     );
@@ -105,7 +104,7 @@ export class OpenApiDocuments {
   #makeV2(): Document {
     const all = groupVersions(this.#catalog.resources);
     const remotes = this.#catalog.remotes.map(({ openApiV2 }) => openApiV2).filter((it) => it !== null);
-    // If a remote server and this one describe the same type, ours counts.
+    // Local definitions override remote ones of the same name.
     const definitions = new Map<string, () => Json>();
     for (const each of remotes) {
       for (const [type, schema] of Object.entries(each.definitions)) definitions.set(type, () => record(schema));
@@ -145,12 +144,12 @@ export class OpenApiDocuments {
   }
 }
 
-interface Kept {
+interface CachedDocument {
   readonly document: Document;
   readonly made: readonly Lazy<Bytes>[];
 }
 
-/** Schema by schema, so that the text alone is ever whole in memory. @param path of the schemas in the document */
+/** Serializes one schema at a time to limit memory use. `path` is the schemas' location in the document. */
 function writeDocument(head: Json, path: readonly string[], schemas: Schemas): Bytes {
   const open = path.map((name) => `${JSON.stringify(name)}:{`).join("");
   const parts = [utf8(`${JSON.stringify(head).slice(0, -1)},${open}`)];
@@ -166,7 +165,7 @@ function described(schemas: Schemas, declarationOf: DeclarationOf | undefined): 
   return new Map([...schemas].map(([type, make]) => [type, () => describeSchema(type, make(), declarationOf)]));
 }
 
-/** The tree is not kept: the text is a third of it, and few clients ask for protobuf. */
+/** Reparses a document. The tree is not cached: it is three times the size, and protobuf is rarely requested. */
 function parse(bytes: Uint8Array): Json {
   const parsed: unknown = JSON.parse(fromUtf8(bytes));
   return record(parsed);
@@ -178,7 +177,7 @@ function pathsOf(all: readonly GroupVersion[], dialect: Dialect): Json {
   return paths;
 }
 
-/** @param customSchema of a custom resource's objects, in v3's words */
+/** @param customSchema returns a custom resource's OpenAPI v3 schema */
 function schemasOf(
   all: readonly GroupVersion[],
   dialect: Dialect,

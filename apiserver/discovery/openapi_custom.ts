@@ -2,7 +2,7 @@ import { apiVersionOf, listKindOf, type ResourceInfo } from "../../api/resources
 import { isRecord, type Json } from "../../api/json_value.ts";
 import type { Dialect } from "./openapi_schema.ts";
 
-/** Compiled types that custom resources refer to. */
+/** Built-in types that custom resource schemas reference. */
 export const customTypes: readonly string[] = [
   "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta",
   "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta",
@@ -30,7 +30,7 @@ export function customListSchema(info: ResourceInfo, dialect: Dialect): Json {
   };
 }
 
-/** @param schema of a custom resource, in v3's words */
+/** Converts a custom resource's OpenAPI v3 schema to the given dialect. */
 export function inDialect(schema: Json, dialect: Dialect): Json {
   if (dialect === "v3") return schema;
   if (schema["x-kubernetes-preserve-unknown-fields"] !== true) return toV2(schema);
@@ -40,15 +40,15 @@ export function inDialect(schema: Json, dialect: Dialect): Json {
 /** Keywords that OpenAPI v2 does not have. */
 const unknownToV2: ReadonlySet<string> = new Set(["oneOf", "anyOf", "not", "nullable"]);
 
-/** Converts a v3 schema to v2. That has no nullable or union types, so the type is left out for those. */
+/** Converts a v3 schema to v2. OpenAPI v2 has no nullable or union types, so those lose their `type`. */
 function toV2(schema: Json): Json {
   const v2: Json = {};
-  const vague = schema["nullable"] === true || schema["x-kubernetes-int-or-string"] === true ||
+  const isUntyped = schema["nullable"] === true || schema["x-kubernetes-int-or-string"] === true ||
     schema["x-kubernetes-preserve-unknown-fields"] === true;
   for (const [key, value] of Object.entries(schema)) {
     if (unknownToV2.has(key)) continue;
-    // Older clients check what they see: an object that takes any field may name none, and not even its type.
-    if (vague && ["type", "items", "properties", "additionalProperties", "required"].includes(key)) continue;
+    // Omit these keywords so that older clients, which validate locally, do not reject valid values.
+    if (isUntyped && ["type", "items", "properties", "additionalProperties", "required"].includes(key)) continue;
     if (key === "allOf") {
       const [only] = Array.isArray(value) ? value : [];
       if (isRecord(only) && typeof only["$ref"] === "string") {

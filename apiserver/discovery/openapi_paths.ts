@@ -50,7 +50,7 @@ export const operationTypes: readonly string[] = [
   "io.k8s.apimachinery.pkg.apis.meta.v1.Patch",
 ];
 
-/** Every path of a resource with its operations. */
+/** Returns the OpenAPI path items of a resource and its subresources. */
 export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<string, Json> {
   const target: Target = info;
   const list: Target = { ...info, type: `${info.type}List` };
@@ -108,11 +108,11 @@ interface OperationOptions {
   /** Type of the request body. */
   readonly body: string;
   readonly patch: boolean;
-  /** Type of the answer, when not the target's. */
+  /** The response type, if it differs from the target's. */
   readonly answer: string;
 }
 
-/** Strategic merges need a type that is compiled in: clients read here whether to send them. */
+/** Returns the supported patch types. Strategic merge patch is advertised only for built-in types. */
 function patchTypesOf(type: string): readonly string[] {
   if (findSchema(type) !== undefined) return patchTypes;
   return patchTypes.filter((each) => each !== "application/strategic-merge-patch+json");

@@ -1,14 +1,14 @@
 import { type FieldSchema, type FieldType, findSchema, schemaOf, type TypeSchema } from "../../api/schema.ts";
 import type { Json } from "../../api/json_value.ts";
 
-/** Where references point: `#/components/schemas/` in OpenAPI v3, `#/definitions/` in v2. */
+/** The OpenAPI version. References start with `#/components/schemas/` in v3 and `#/definitions/` in v2. */
 export type Dialect = "v3" | "v2";
 
 function refPath(dialect: Dialect, type: string): string {
   return (dialect === "v3" ? "#/components/schemas/" : "#/definitions/") + type;
 }
 
-/** One type as an OpenAPI schema, with the x-kubernetes extensions that kubectl's patches and explain read. */
+/** Converts a type to an OpenAPI schema, with the x-kubernetes extensions used by kubectl patch and explain. */
 export function openApiSchema(schema: TypeSchema, dialect: Dialect): Json {
   const required = [...schema.fields.values()].filter((field) => field.required).map((field) => field.name);
   const properties: Json = {};
@@ -38,7 +38,7 @@ function typeSchema(type: FieldType, dialect: Dialect): Json {
     case "map":
       return { type: "object", additionalProperties: typeSchema(type.of, dialect) };
     case "ref": {
-      // Extensions may not stand beside a plain $ref in v3; v2 readers know nothing of allOf.
+      // v3 forbids extensions next to a $ref, so wrap it in allOf. v2 clients do not support allOf.
       const ref = { $ref: refPath(dialect, type.type) };
       return dialect === "v3" ? { allOf: [ref] } : ref;
     }
@@ -62,12 +62,12 @@ function typeSchema(type: FieldType, dialect: Dialect): Json {
         ? { format: "int-or-string", oneOf: [{ type: "integer" }, { type: "string" }] }
         : { type: "string", format: "int-or-string" };
     case "any":
-      // kubectl holds the items of a List against v2 by itself, and a default or an enum may be of any type.
+      // Leave it untyped in v2: kubectl validates List items against v2, and defaults and enums can be any type.
       return dialect === "v2" ? {} : { type: "object" };
   }
 }
 
-/** Full names of `roots` and of every type that they refer to, sorted. */
+/** Returns the sorted names of `roots` and of all types that they transitively reference. */
 export function typeClosure(roots: readonly string[]): string[] {
   const found = new Set<string>();
   const open = [...roots];

@@ -1,4 +1,4 @@
-/** How a group version ranks among others: groups by `group`, versions of one group by `version`, the higher first. */
+/** Discovery priorities, highest first: `group` orders groups, and `version` orders a group's versions. */
 export interface Priority {
   readonly group: number;
   readonly version: number;
@@ -35,16 +35,13 @@ const builtin: ReadonlyMap<string, Priority> = new Map(
   ] as const).map(([name, group, version]) => [name, { group, version }]),
 );
 
-/** The group that serves APIServices is not an APIService itself, and comes before them all. */
+/** The group that serves APIServices. It has no APIService of its own, and is listed first. */
 export const registrationGroup = "apiregistration.k8s.io";
 const custom: Priority = { group: 1000, version: 100 };
 const first: Priority = { group: 100_000, version: 15 };
 const otherBuiltin: Priority = { group: 15_700, version: 9 };
 
-/**
- * Returns the priority of a group version that this server serves.
- * @param dynamic a CustomResourceDefinition brought it
- */
+/** Returns the priority of a local group version. `dynamic` is true if it comes from a CRD. */
 export function localPriority(group: string, version: string, dynamic: boolean): Priority {
   if (group === registrationGroup) return first;
   return builtin.get(`${group}/${version}`) ?? (dynamic ? custom : otherBuiltin);

@@ -61,7 +61,7 @@ export interface GroupVersion {
   readonly resources: readonly ResourceInfo[];
 }
 
-/** In the order in which discovery names them: the core group first. */
+/** Groups resources by group version, in discovery order (the core group first). */
 export function groupVersions(resources: readonly ResourceInfo[]): GroupVersion[] {
   const found = new Map<string, { group: string; version: string; resources: ResourceInfo[] }>();
   for (const info of resources) {

@@ -3,26 +3,26 @@ import { dig, isRecord, items, record, text, texts } from "../../api/json_value.
 
 export type KeyKind = "aesgcm" | "aescbc" | "secretbox";
 
-/** How values are kept; the first of a list writes, all of them read. */
+/** An encryption provider. The first in a list is used for writes, and all are tried for reads. */
 export type Provider =
   | { readonly kind: "identity" }
   | { readonly kind: KeyKind; readonly name: string; readonly key: Uint8Array };
 
 /** A rule names resources, and the providers that encrypt them. */
 export interface EncryptionRule {
-  /** `secrets`, `deployments.apps`, `*.`, `*.apps`, `*.*`. */
+  /** Resource patterns, such as `secrets`, `deployments.apps`, `*.`, `*.apps` or `*.*`. */
   readonly resources: readonly string[];
   readonly providers: readonly Provider[];
 }
 
-/** Wrong configuration: the server must not start, for it would write what should be secret. */
+/** An invalid encryption configuration. It is fatal, since the server might otherwise store plaintext. */
 export class EncryptionConfigError extends Error {
   override readonly name = "EncryptionConfigError";
 }
 
 /**
- * apiserver.config.k8s.io/v1 EncryptionConfiguration, decoded from YAML or JSON. Each key becomes a provider of its own,
- * in order: a new first key writes, the others still read. @throws EncryptionConfigError
+ * Parses an apiserver.config.k8s.io/v1 EncryptionConfiguration. Each key becomes a separate provider, in order, so that
+ * keys can be rotated. @throws EncryptionConfigError
  */
 export function parseEncryptionConfiguration(value: unknown): EncryptionRule[] {
   const { apiVersion, kind } = record(value);
@@ -109,7 +109,7 @@ function refuseRepeated(rules: readonly EncryptionRule[]): void {
   }
 }
 
-/** The rule for a resource: the first that names it, by itself or as one of many. */
+/** Returns the first rule that matches the resource by name or by wildcard. */
 export function ruleFor(rules: readonly EncryptionRule[], group: string, resource: string): EncryptionRule | undefined {
   const own = group === "" ? resource : `${resource}.${group}`;
   return rules.find(({ resources }) => resources.some((it) => it === own || it === `*.${group}` || it === "*.*"));

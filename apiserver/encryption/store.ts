@@ -21,14 +21,13 @@ import { type EncryptionRule, ruleFor } from "./configuration.ts";
 import { type Transformer, transformerOf } from "./transform.ts";
 
 export interface EncryptingStore extends Store {
-  /** Whether what lies under a key would be written differently now: a write that changes nothing must be written. */
+  /** Returns whether the key was stored with an outdated provider, so even a no-op update must rewrite it. */
   isStale(key: Uint8Array): boolean;
 }
 
 /**
- * The same store with values encrypted at rest by `rules`; everything above sees plain text. Keys, and so names, stay
- * readable. A value that no provider can read fails the read of that object. Ranges and watches carry it as an empty value,
- * which fails the lists that it is in.
+ * Wraps a store to encrypt values (not keys) at rest. Reading a single undecryptable value throws. Ranges and watches
+ * return it as an empty value, which makes any list that contains it fail.
  */
 export function encryptStore(
   store: Store,
@@ -49,7 +48,7 @@ export function encryptStore(
     return rule === undefined ? undefined : transformers.get(rule);
   }
 
-  /** Null: unreadable, and said so. @param strict then throw */
+  /** Decrypts a value. On failure, throws if `strict`, and otherwise logs the error and returns null. */
   function open(kv: KeyValue, strict: boolean): KeyValue | null {
     const by = kv.value.length === 0 ? undefined : transformer(kv.key);
     if (by === undefined) return kv;
@@ -69,7 +68,7 @@ export function encryptStore(
 
   function openRange(request: RangeRequest, response: RangeResponse): RangeResponse {
     if (request.keysOnly === true || response.kvs.length === 0) return response;
-    // An unreadable pair stays, without its value: the next page begins after the last key of this one.
+    // Keep an undecryptable entry with an empty value, because pagination continues from the last key.
     const strict = request.rangeEnd === undefined;
     return { ...response, kvs: response.kvs.map((kv) => open(kv, strict) ?? { ...kv, value: emptyBytes }) };
   }
@@ -110,7 +109,7 @@ export function encryptStore(
 
   function openEvent(event: StoreEvent): StoreEvent {
     if (event.type === "delete") stale.delete(fromUtf8(event.kv.key));
-    // The older value first: whether the key is stale is for the newer one to say.
+    // Decrypt the previous value first, so that the current one determines whether the key is stale.
     const prevKv = event.prevKv === undefined ? null : open(event.prevKv, false);
     const before = prevKv === null ? {} : { prevKv };
     const kv = event.type === "delete" ? event.kv : open(event.kv, false);
@@ -144,7 +143,7 @@ export function encryptStore(
   };
 }
 
-/** Returns a function that finds the rule for a storage key, and caches it by the key's resource. */
+/** Returns a function that finds the encryption rule for a storage key, cached per resource. */
 function keyRules(
   rules: readonly EncryptionRule[],
   kinds: readonly Kind[],
@@ -155,7 +154,7 @@ function keyRules(
   }));
   const known = new Map<string, EncryptionRule | undefined>();
   return (key) => {
-    // `/registry/secrets/...`, `/registry/services/specs/...`, `/registry/GROUP/RESOURCE/...`.
+    // Keys look like `/registry/secrets/...`, `/registry/services/specs/...` or `/registry/GROUP/RESOURCE/...`.
     const [, , second = "", third = ""] = key.split("/", 4);
     const single = known.get(second);
     if (single !== undefined || known.has(second)) return single;
@@ -163,7 +162,7 @@ function keyRules(
     if (known.has(both)) return known.get(both);
     const found = builtin.find(({ prefix }) => key.startsWith(prefix));
     const isSingle = found !== undefined && found.prefix === `/registry/${second}/`;
-    // A group has a dot in its name; what else is not a resource's is the server's own.
+    // A custom resource's group contains a dot. Any other key is internal and is not encrypted.
     const rule = found !== undefined ? found.rule : second.includes(".") ? ruleFor(rules, second, third) : undefined;
     known.set(isSingle ? second : both, rule);
     return rule;

@@ -3,11 +3,11 @@ import { invariant } from "../../base/assert.ts";
 import type { Ciphers, Random } from "../../platform/mod.ts";
 import type { KeyKind, Provider } from "./configuration.ts";
 
-/** Values at rest of one rule. */
+/** Encrypts and decrypts stored values for one rule. */
 export interface Transformer {
-  /** @param key the storage key: a sealed value is worth nothing under another one */
+  /** Encrypts a value. @param key the storage key, which aesgcm authenticates with the value */
   seal(plain: Uint8Array, key: Uint8Array): Uint8Array;
-  /** `stale`: not as {@linkcode seal} would write it now. @throws Error when no provider can read it */
+  /** Decrypts a value; `stale` means it is not from the first provider. @throws Error if no provider can */
   open(stored: Uint8Array, key: Uint8Array): { readonly plain: Uint8Array; readonly stale: boolean };
 }
 
@@ -18,9 +18,12 @@ interface Cipher {
 }
 
 /** Every encrypted value begins with this prefix. */
-const mark = utf8("k8s:enc:");
+const encryptedPrefix = utf8("k8s:enc:");
 
-/** In upstream's form: `k8s:enc:aesgcm:v1:NAME:`, nonce, text. @see kubernetes apiserver/pkg/storage/value */
+/**
+ * Creates a transformer for upstream's format: `k8s:enc:aesgcm:v1:NAME:`, nonce, ciphertext.
+ * @see kubernetes apiserver/pkg/storage/value
+ */
 export function transformerOf(
   providers: readonly Provider[],
   deps: { readonly ciphers: Ciphers; readonly random: Pick<Random, "bytes"> },
@@ -32,8 +35,10 @@ export function transformerOf(
     seal: (plain, key) => concatBytes([writer.prefix, writer.seal(plain, key)]),
     open(stored, key) {
       for (const cipher of all) {
-        // Plain text is read where identity is listed, and encrypted values never are by it.
-        const fits = cipher.prefix.length === 0 ? !startsWith(stored, mark) : startsWith(stored, cipher.prefix);
+        // The identity provider has no prefix, and matches only unencrypted values.
+        const fits = cipher.prefix.length === 0
+          ? !startsWith(stored, encryptedPrefix)
+          : startsWith(stored, cipher.prefix);
         if (!fits) continue;
         return { plain: cipher.open(stored.subarray(cipher.prefix.length), key), stale: cipher !== writer };
       }

@@ -2,15 +2,15 @@ import type { FlowcontrolV1Subject, FlowSchemaSpec } from "../../api/gen/types.t
 import type { User } from "../authn/user.ts";
 import type { RequestInfo } from "../request_info.ts";
 
-/** A FlowSchema as requests are held against it. Earlier releases stored some without their required lists. */
+/** A FlowSchema used to classify requests. Those stored by earlier releases may lack required lists. */
 export interface Flow {
   readonly name: string;
-  /** "" for one that is not stored yet. */
+  /** Empty for a default that is not stored yet. */
   readonly uid: string;
   readonly spec: FlowSchemaSpec;
 }
 
-/** In the order in which they are tried: by precedence, then by name. */
+/** Sorts FlowSchemas in matching order: by precedence, then by name. */
 export function inOrder(flows: readonly Flow[]): Flow[] {
   const precedence = ({ spec }: Flow) => spec.matchingPrecedence ?? 1000;
   return [...flows].sort((a, b) => precedence(a) - precedence(b) || (a.name < b.name ? -1 : 1));
@@ -18,20 +18,20 @@ export function inOrder(flows: readonly Flow[]): Flow[] {
 
 type Rules = NonNullable<FlowSchemaSpec["rules"]>[number];
 
-/** The rules of a schema that are about this user; none: the schema is not. */
+/** Returns the FlowSchema's rules whose subjects match the user. */
 export function rulesAbout({ spec }: Flow, user: User): Rules[] {
-  return (spec.rules ?? []).filter(({ subjects = [] }) => subjects.some((subject) => fitsSubject(subject, user)));
+  return (spec.rules ?? []).filter(({ subjects = [] }) => subjects.some((subject) => matchesSubject(subject, user)));
 }
 
-/** @param rules those about the user */
+/** Returns whether any of the rules, already filtered by user, matches the request. */
 export function fits(rules: readonly Rules[], info: RequestInfo): boolean {
   for (const { resourceRules, nonResourceRules } of rules) {
     if (info.kind === "resource") {
-      for (const rule of resourceRules ?? []) if (fitsResource(rule, info)) return true;
+      for (const rule of resourceRules ?? []) if (matchesResource(rule, info)) return true;
     } else {
       const verb = info.method.toLowerCase();
       for (const { verbs, nonResourceURLs = [] } of nonResourceRules ?? []) {
-        if (has(verbs, verb) && nonResourceURLs.some((pattern) => fitsPath(pattern, info.path))) return true;
+        if (has(verbs, verb) && nonResourceURLs.some((pattern) => matchesPath(pattern, info.path))) return true;
       }
     }
   }
@@ -40,7 +40,7 @@ export function fits(rules: readonly Rules[], info: RequestInfo): boolean {
 
 const accountPrefix = "system:serviceaccount:";
 
-function fitsSubject({ kind, user: named, group, serviceAccount }: FlowcontrolV1Subject, user: User): boolean {
+function matchesSubject({ kind, user: named, group, serviceAccount }: FlowcontrolV1Subject, user: User): boolean {
   switch (kind) {
     case "User":
       return named?.name === "*" || named?.name === user.name;
@@ -64,7 +64,7 @@ function has(list: readonly string[] | undefined, value: string): boolean {
 
 type ResourceRule = NonNullable<Rules["resourceRules"]>[number];
 
-function fitsResource(rule: ResourceRule, info: Extract<RequestInfo, { kind: "resource" }>): boolean {
+function matchesResource(rule: ResourceRule, info: Extract<RequestInfo, { kind: "resource" }>): boolean {
   if (!has(rule.verbs, info.verb) || !has(rule.apiGroups, info.info.group)) return false;
   const name = info.subresource === "" ? info.info.resource : `${info.info.resource}/${info.subresource}`;
   if (!has(rule.resources, name)) return false;
@@ -72,8 +72,8 @@ function fitsResource(rule: ResourceRule, info: Extract<RequestInfo, { kind: "re
   return namespace === "" ? rule.clusterScope === true : has(rule.namespaces, namespace);
 }
 
-/** `*`, `/healthz`, `/healthz/*`. */
-function fitsPath(pattern: string, path: string): boolean {
+/** Matches a path against a pattern such as `*`, `/healthz` or `/healthz/*`. */
+function matchesPath(pattern: string, path: string): boolean {
   if (pattern === "*" || pattern === path) return true;
   return pattern.endsWith("/*") && path.startsWith(pattern.slice(0, -1));
 }

@@ -11,18 +11,18 @@ import { distinguisher, fits, type Flow, inOrder, isHealthCheck, rulesAbout } fr
 import { defaultLevels, defaultSchemas } from "./defaults.ts";
 import { FairQueue, flowHash, type QueueShape } from "./fair_queue.ts";
 
-/** Why a request was turned away. */
+/** The reason that a request was rejected. */
 export type Rejection = "queue-full" | "concurrency-limit" | "time-out";
 
-/** A priority level while the server runs. */
+/** The runtime state of a priority level. */
 export interface Level {
   readonly name: string;
   uid: string;
-  /** Null: whoever belongs here is served at once. */
+  /** The concurrency limit, or null for an exempt level. */
   seats: number | null;
   /** The number of the level's seats that other levels may not borrow. */
   kept: number;
-  /** Absent: who finds no seat is turned away. */
+  /** Null if the level rejects excess requests instead of queuing them. */
   queue: FairQueue | null;
   shape: string;
   executing: number;
@@ -48,10 +48,9 @@ function sameList(a: readonly string[], b: readonly string[]): boolean {
 }
 
 /**
- * Priority and fairness (KEP-1040): every request belongs to a flow of the first FlowSchema that it fits, and is served at
- * that schema's priority level. A level owns a share of the server's seats. Seats that others own and do not use may be
- * taken beyond that, as far as their levels lend them; upstream adjusts such loans every ten seconds, here they are looked
- * at when a seat is wanted. A request takes one seat.
+ * Implements API Priority and Fairness (KEP-1040). A request takes one seat at the priority level of the first matching
+ * FlowSchema. A level owns a share of the seats and may borrow idle, lendable seats of other levels. Borrowing is
+ * decided per request, whereas upstream adjusts it every ten seconds.
  */
 export class FlowControl {
   readonly #schemas: ResourceCache;
@@ -66,11 +65,11 @@ export class FlowControl {
     { readonly groups: readonly string[]; readonly candidates: readonly Candidate[] }
   >();
   readonly #byName = new Map<string, Level>();
-  /** Levels with seats, in a fixed order. */
+  /** The non-exempt levels, in a fixed order. */
   #limited: readonly Level[] = [];
   #executing = 0;
 
-  /** @param total seats of this server */
+  /** @param total the server's total number of seats */
   constructor(
     { schemas, levels, timers, total }: {
       readonly schemas: ResourceCache;
@@ -90,7 +89,7 @@ export class FlowControl {
     return this.#byName.values();
   }
 
-  /** Where a request belongs. Administrators and health checks are exempt whatever is stored: repairs need them. */
+  /** Classifies a request. Superusers and health checks are always exempt, so that bad config can be fixed. */
   assign(user: User, info: RequestInfo): Assignment {
     this.#refresh();
     if (user.groups.includes("system:masters")) return this.#mandatory("exempt");
@@ -98,7 +97,7 @@ export class FlowControl {
       const exempt = this.#mandatory("exempt");
       return { ...exempt, flow: (this.#flowsByName.get("probes") ?? exempt).flow };
     }
-    for (const each of this.#about(user)) if (fits(each.rules, info)) return each.assignment;
+    for (const each of this.#candidatesFor(user)) if (fits(each.rules, info)) return each.assignment;
     return this.#mandatory("catch-all");
   }
 
@@ -106,7 +105,7 @@ export class FlowControl {
     return must(this.#flowsByName.get(name), "mandatory FlowSchemas are always there");
   }
 
-  /** Takes a seat at once. False: there is none, or others wait for one. */
+  /** Takes a seat without waiting. Returns false if none is free or other requests are queued. */
   tryStart(level: Level): boolean {
     if (level.seats === null) {
       level.executing++;
@@ -118,7 +117,7 @@ export class FlowControl {
     return true;
   }
 
-  /** Waits for a seat. Null: it has one. */
+  /** Queues the request for a seat. Resolves to null once it has one, or to the reason for rejection. */
   async wait({ flow, level }: Assignment, user: User, info: RequestInfo): Promise<Rejection | null> {
     const { queue } = level;
     if (queue === null) return reject(level, "concurrency-limit");
@@ -137,20 +136,17 @@ export class FlowControl {
     return started ? null : reject(level, "time-out");
   }
 
-  /** Gives the seat back: to whoever waits at this level, else to one that may borrow it. */
+  /** Releases a seat and dispatches a queued request of this level, or else of one that may borrow it. */
   finish(level: Level): void {
     level.executing--;
     if (level.seats === null) return;
     this.#executing--;
-    if (this.#serve(level)) return;
-    for (const other of this.#limited) if (other !== level && this.#serve(other)) return;
+    if (this.#dispatchNext(level)) return;
+    for (const other of this.#limited) if (other !== level && this.#dispatchNext(other)) return;
   }
 
-  /**
-   * Returns the schemas that can match this user. The result is cached, since few users make most requests and most
-   * schemas are about others.
-   */
-  #about(user: User): readonly Candidate[] {
+  /** Returns the FlowSchemas that can match the user. Cached, since a few users make most requests. */
+  #candidatesFor(user: User): readonly Candidate[] {
     const { name, groups } = user;
     const known = this.#users.get(name);
     if (known !== undefined && sameList(known.groups, groups)) return known.candidates;
@@ -163,7 +159,7 @@ export class FlowControl {
     return candidates;
   }
 
-  #serve(level: Level): boolean {
+  #dispatchNext(level: Level): boolean {
     return level.queue !== null && level.queue.waiting > 0 && this.#hasSeat(level) && level.queue.next();
   }
 
@@ -175,7 +171,7 @@ export class FlowControl {
 
   #hasSeat(level: Level): boolean {
     if (level.executing < (level.seats ?? Infinity)) return true;
-    // Borrowed: what others keep for themselves and do not use stays free.
+    // To borrow a seat, leave free the unused seats that other levels do not lend.
     let reserved = 0;
     for (const other of this.#limited) {
       if (other !== level) reserved += Math.max(0, other.kept - other.executing);
@@ -190,9 +186,9 @@ export class FlowControl {
     if (seen.schemas === schemas.changedAt && seen.levels === levels.changedAt && seen.sizes === sizes) return;
     this.#seen = { schemas: schemas.changedAt, levels: levels.changedAt, sizes };
     this.#users.clear();
-    this.#setLevels(merged(defaultLevels, levels));
-    // A schema whose level is missing counts for nothing (upstream's Dangling).
-    this.#flows = inOrder(merged(defaultSchemas, schemas)).flatMap((flow) => {
+    this.#setLevels(storedWithDefaults(defaultLevels, levels));
+    // Ignore a FlowSchema whose priority level does not exist (upstream's Dangling condition).
+    this.#flows = inOrder(storedWithDefaults(defaultSchemas, schemas)).flatMap((flow) => {
       const level = this.#byName.get(flow.spec.priorityLevelConfiguration?.name ?? "");
       return level === undefined ? [] : [{ flow, level }];
     });
@@ -233,7 +229,7 @@ function newLevel(name: string): Level {
   };
 }
 
-/** A queue of another shape begins empty; those who wait in the old one are served before it is let go. */
+/** Replaces the level's queue if its queuing configuration changed. */
 function setQueue(level: Level, { limited }: PriorityLevelConfigurationSpec): void {
   const queuing = limited?.limitResponse?.type === "Queue" ? limited.limitResponse.queuing : undefined;
   const shape: QueueShape | null = queuing === undefined ? null : {
@@ -243,7 +239,7 @@ function setQueue(level: Level, { limited }: PriorityLevelConfigurationSpec): vo
   };
   const text = JSON.stringify(shape);
   if (text === level.shape) return;
-  // All waiting requests are let through: a change of configuration is rare, and the queues are bounded.
+  // Dispatch everything in the old queue. This is safe because queues are bounded and changes are rare.
   while (level.queue?.next() === true);
   level.shape = text;
   level.queue = shape === null ? null : new FairQueue(shape);
@@ -264,17 +260,14 @@ interface Configured<Spec> {
   readonly spec: Spec;
 }
 
-/**
- * Returns the stored objects, plus the mandatory defaults that are not stored yet. Before anything is stored, all
- * defaults count.
- */
-function merged<Spec extends FlowSchemaSpec | PriorityLevelConfigurationSpec>(
+/** Returns the stored objects plus missing mandatory defaults, or all defaults if nothing is stored. */
+function storedWithDefaults<Spec extends FlowSchemaSpec | PriorityLevelConfigurationSpec>(
   defaults: readonly { readonly name: string; readonly mandatory: boolean; readonly spec: Spec }[],
   cache: ResourceCache,
 ): Configured<Spec>[] {
   const stored = cache.list("").map((cached): Configured<Spec> => {
     const object = parseCached(cached) as KubeObject & { spec?: Spec };
-    // Earlier releases let the mandatory ones be changed. Only the exempt level's shares may be.
+    // Earlier releases allowed edits to mandatory objects. Ignore all but the exempt level's shares.
     const fixed = defaults.find(({ name, mandatory }) => mandatory && name === cached.name)?.spec;
     const spec = object.spec ?? {} as Spec;
     const shares = "exempt" in spec ? { exempt: spec.exempt } : {};

@@ -5,7 +5,7 @@ type Subject = FlowcontrolV1Subject;
 /** A configuration object that every cluster has. */
 export interface DefaultFlow<Spec> {
   readonly name: string;
-  /** Always as it is here; the others may be made the administrator's own. */
+  /** Whether the spec is fixed. Administrators may edit the other defaults. */
   readonly mandatory: boolean;
   readonly spec: Spec;
 }

@@ -2,7 +2,7 @@ import { Deque } from "../../base/deque.ts";
 
 export interface QueueShape {
   readonly queues: number;
-  /** How many queues a flow is dealt; it waits in the shortest of them. */
+  /** The number of queues assigned to each flow. A request joins the shortest of them. */
   readonly handSize: number;
   /** The length limit of each queue. */
   readonly lengthLimit: number;
@@ -11,26 +11,25 @@ export interface QueueShape {
 export interface Waiting {
   /** Called once, when the request has a seat. */
   readonly start: () => void;
-  /** False once it has given up. */
+  /** False once the request has been dispatched or canceled. */
   waiting: boolean;
-  /** Virtual time at which its service would begin. */
+  /** The request's virtual start time. */
   readonly tag: number;
   readonly queue: Queue;
 }
 
 interface Queue {
   readonly requests: Deque<Waiting>;
-  /** The number of entries that still wait. */
+  /** The number of entries in `requests`. */
   length: number;
-  /** Virtual time at which the service of the last that came would end. */
+  /** The virtual finish time of the most recently added request. */
   finish: number;
 }
 
 /**
- * The requests that wait at one priority level, served fairly: flows are dealt a hand of queues each (shuffle sharding), so
- * that a heavy flow fills its own hand and another's hand hardly ever lies wholly within it; queues are served by start-time
- * fair queueing, each request counting as one (upstream counts seats times seconds). A flow's own requests may overtake each
- * other, since they wait in several queues.
+ * The fair queue of one priority level. Shuffle sharding assigns each flow a few queues, so a heavy flow rarely blocks
+ * another. Queues are served by start-time fair queueing at a cost of one per request (upstream uses seat-seconds).
+ * Requests within one flow may be reordered.
  * @see KEP-1040; Goyal, Vin, Cheng: Start-time fair queueing (SIGCOMM 1996)
  */
 export class FairQueue {
@@ -51,7 +50,7 @@ export class FairQueue {
     return this.#waiting;
   }
 
-  /** Null: the flow's queues are full. @param flow a hash of it, 32 bits */
+  /** Enqueues a request, or returns null if the flow's queues are full. `flow` is a 32-bit flow hash. */
   add(flow: number, start: () => void): Waiting | null {
     const queue = this.#shortest(flow);
     if (queue.length >= this.#shape.lengthLimit) return null;
@@ -64,16 +63,16 @@ export class FairQueue {
     return request;
   }
 
-  /** One that waited gives up. */
+  /** Cancels a queued request. */
   giveUp(request: Waiting): void {
     if (!request.waiting) return;
     request.waiting = false;
     this.#waiting--;
-    // All wait equally long, so that whoever gives up is at the front of its queue.
+    // All requests have the same timeout, so a canceled one is at the front of its queue.
     this.#skip(request.queue);
   }
 
-  /** Gives a seat to the request whose turn it is. False: nobody waits. */
+  /** Dispatches the request with the earliest virtual start time. Returns false if none is queued. */
   next(): boolean {
     if (this.#waiting === 0) return false;
     let best: Queue | null = null;
@@ -95,7 +94,7 @@ export class FairQueue {
     return true;
   }
 
-  /** The queue's first that still waits; those before it are thrown away. */
+  /** Drops canceled requests from the front of the queue and returns the first remaining one. */
   #skip(queue: Queue): Waiting | undefined {
     for (;;) {
       const first = queue.requests.at(0);
@@ -116,12 +115,12 @@ export class FairQueue {
   }
 }
 
-/** `size` different numbers below `deck`, the same for the same flow. */
+/** Picks `size` distinct queue indexes below `deck`, deterministically for each flow. */
 export function hand(flow: number, deck: number, size: number): number[] {
   const dealt: number[] = [];
   let state = flow >>> 0;
   for (let i = 0; i < Math.min(size, deck); i++) {
-    // A step of splitmix32 for each card.
+    // Advance a splitmix32 generator for each pick.
     state = (state + 0x9e3779b9) >>> 0;
     let mixed = state ^ (state >>> 16);
     mixed = Math.imul(mixed, 0x21f0aaad);
@@ -129,14 +128,14 @@ export function hand(flow: number, deck: number, size: number): number[] {
     mixed = Math.imul(mixed, 0x735a2d97);
     mixed ^= mixed >>> 15;
     let card = (mixed >>> 0) % (deck - i);
-    // The card-th of those that are left.
+    // Map the number to an index that has not been picked yet.
     for (const taken of [...dealt].sort((a, b) => a - b)) if (card >= taken) card++;
     dealt.push(card);
   }
   return dealt;
 }
 
-/** FNV-1a of both parts. */
+/** Returns the FNV-1a hash of the FlowSchema name and the distinguisher. */
 export function flowHash(schema: string, distinguisher: string): number {
   let hash = 0x811c9dc5;
   for (const part of [schema, distinguisher]) {

@@ -4,8 +4,8 @@ import { limits } from "../limits.ts";
 import type { FlowControl } from "./control.ts";
 
 /**
- * Lets requests through as their priority levels have seats. A watch keeps its seat while it starts and gives it back with
- * the first of its response; what else runs long has a bound of its own, kept where it is held open.
+ * Admits each request when its priority level has a free seat. A watch holds its seat only until the response starts.
+ * Exec, attach and followed logs take no seat; they have a separate limit.
  */
 export function prioritize(control: FlowControl): Filter {
   return async (exchange, next) => {
@@ -13,7 +13,7 @@ export function prioritize(control: FlowControl): Filter {
     const assignment = control.assign(user, info);
     const { flow, level } = assignment;
     exchange.flow = { schemaUid: flow.uid, levelUid: level.uid };
-    if (isHeldElsewhere(exchange)) return await next(exchange);
+    if (hasSeparateLimit(exchange)) return await next(exchange);
     if (!control.tryStart(level) && await control.wait(assignment, user, info) !== null) {
       throw tooManyRequests("Too many requests, please try again later.", limits.retryAfterSeconds);
     }
@@ -25,7 +25,7 @@ export function prioritize(control: FlowControl): Filter {
   };
 }
 
-function isHeldElsewhere({ info }: Parameters<Filter>[0]): boolean {
+function hasSeparateLimit({ info }: Parameters<Filter>[0]): boolean {
   return info.kind === "resource" && (info.subresource === "exec" || info.subresource === "attach" ||
     (info.subresource === "log" && info.query.has("follow")));
 }

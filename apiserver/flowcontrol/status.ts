@@ -17,7 +17,7 @@ export function danglingCondition(level: string, exists: boolean): FlowSchemaCon
   return { type: "Dangling", status: exists ? "False" : "True", reason: exists ? "Found" : "NotFound", message };
 }
 
-/** Keeps each FlowSchema's Dangling condition true to whether its priority level exists. */
+/** Sets each FlowSchema's Dangling condition according to whether its priority level exists. */
 export class FlowSchemaStatus implements Subscriber {
   readonly trigger = null;
   readonly #registry: Needs;
@@ -65,7 +65,7 @@ export class FlowSchemaStatus implements Subscriber {
     }
   }
 
-  /** Null when the schema's condition is right already. */
+  /** Returns the status to apply, or null if the condition is already up to date. */
   #dueStatus({ spec, status }: Readonly<FlowSchema>): object | null {
     const level = spec?.priorityLevelConfiguration?.name ?? "";
     const wanted = danglingCondition(level, this.#levels.get("", level) !== undefined);

@@ -9,12 +9,13 @@ import { isUnion, jsonSchemaProps, zeroCounts } from "../../api/go_shape.ts";
 import { type Embedded, embeddedIn } from "./embedded.ts";
 import { readFields } from "./wire.ts";
 
-/** `k8s\0`: what every protobuf body of Kubernetes begins with. */
+/** The prefix `k8s\0` of every Kubernetes protobuf body. */
 const magic = [0x6b, 0x38, 0x73, 0x00] as const;
 
 /**
- * A protobuf body as the JSON that would say the same: magic, then runtime.Unknown around the object. Driven by the
- * field numbers of the schema tables. @param type full type name @throws ProtobufError
+ * Decodes a protobuf body (the magic prefix, then a runtime.Unknown envelope) to the equivalent JSON.
+ * @param type the full type name
+ * @throws ProtobufError
  */
 export function decodeProtobuf(body: Uint8Array, type: string): Json {
   if (magic.some((byte, index) => body[index] !== byte)) {
@@ -41,11 +42,11 @@ interface NumberedField {
   readonly name: string;
   readonly type: FieldType;
   readonly required: boolean;
-  /** Full name of the structure. */
+  /** The full name of the struct that has this field. */
   readonly owner: string;
 }
 
-/** The fields of a type by number; the numbers of an embedded message apart. */
+/** Indexes a type's fields by protobuf number, using `numbers` instead for an embedded message. */
 function numbered(schema: TypeSchema, numbers: Readonly<Record<string, number>> | null): Map<number, NumberedField> {
   const fields = new Map<number, NumberedField>();
   for (const { name, type, required, pb } of schema.fields.values()) {
@@ -62,7 +63,7 @@ function decodeMessage(bytes: Uint8Array, schema: TypeSchema, depth: number): Js
   return object;
 }
 
-/** Fields of a message, and those of a message that Go embeds in it, into one object. */
+/** Decodes a message's fields, and those of any Go-embedded message, into one object. */
 function decodeParts(
   object: Json,
   bytes: Uint8Array,
@@ -105,7 +106,7 @@ function decodeInto(
   }
 }
 
-/** Go writes the zero of a plain field always. Structures count when they are there. */
+/** Returns whether a value is a scalar zero that means unset. Go always encodes non-pointer fields. */
 function isUnset(owner: string, name: string, value: unknown): boolean {
   return (value === "" || value === 0 || value === false) && !zeroCounts(owner, name);
 }
@@ -120,12 +121,12 @@ function addEntry(object: Json, name: string, value: bigint | Uint8Array, of: Fi
     else item = of.kind === "list" ? itemsOf(field.value, of.of, depth) : decodeValue(field.value, of, depth);
   }
   const map = object[name] ??= {};
-  // defineProperty: a key such as __proto__ is a key like any other.
+  // The key is set with defineProperty below, so that `__proto__` is treated as an ordinary key.
   const emptied = item ?? (of.kind === "string" || of.kind === "bytes" ? "" : {});
   Object.defineProperty(map, key, { value: emptied, enumerable: true, writable: true, configurable: true });
 }
 
-/** A list inside of a map is a message of its own: ExtraValue. */
+/** Decodes a list-valued map entry, which is wrapped in its own message (ExtraValue). */
 function itemsOf(value: bigint | Uint8Array, of: FieldType, depth: number): unknown[] {
   const found: unknown[] = [];
   for (const field of readFields(bytesOf(value))) {
@@ -216,7 +217,7 @@ function doubleOf(bytes: Uint8Array): number {
   return new DataView(bytes.buffer, bytes.byteOffset, 8).getFloat64(0, true);
 }
 
-/** Undefined for Go's zero time, an empty message. */
+/** Decodes a timestamp. Returns undefined for an empty message or Go's zero time. */
 function timeOf(bytes: Uint8Array, kind: "time" | "microtime"): string | undefined {
   let seconds = 0n;
   let nanos = 0n;
@@ -226,7 +227,7 @@ function timeOf(bytes: Uint8Array, kind: "time" | "microtime"): string | undefin
     if (number === 1) seconds = BigInt.asIntN(64, numberOf(value));
     if (number === 2) nanos = numberOf(value);
   }
-  // -62135596800 is the year 1, which Go's zero time is.
+  // -62135596800 is Go's zero time (year 1) in Unix seconds.
   if (!any || seconds <= -62135596800n) return undefined;
   const unixMs = Number(seconds) * 1000;
   if (Math.abs(unixMs) > 8.64e15) throw new ProtobufError("time out of range");
@@ -247,7 +248,7 @@ function intOrString(bytes: Uint8Array): number | string {
   return isText ? text : number;
 }
 
-/** FieldsV1 and RawExtension: JSON text in field 1. */
+/** Decodes a FieldsV1 or RawExtension, which holds JSON text in field 1. */
 function anyOf(bytes: Uint8Array): unknown {
   const text = textAt(bytes, 1);
   return text === "" ? undefined : tryParseJson(text);

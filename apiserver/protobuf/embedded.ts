@@ -1,6 +1,6 @@
 /**
- * A message that Go embeds, so that JSON shows its fields one level up. The schema tables lack its field number and the
- * numbers inside it (k8s.io/api generated.proto).
+ * The field numbers of a Go-embedded message, whose fields JSON inlines into the parent. The schema tables lack these
+ * numbers (see k8s.io/api generated.proto).
  */
 export interface Embedded {
   readonly number: number;

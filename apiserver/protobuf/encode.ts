@@ -8,15 +8,15 @@ import { isUnion, jsonSchemaProps } from "../../api/go_shape.ts";
 import { type Embedded, embeddedIn } from "./embedded.ts";
 import { BackwardWriter } from "../../base/protobuf_writer.ts";
 
-/** `k8s\0`: what every protobuf body of Kubernetes begins with. */
+/** The prefix `k8s\0` of every Kubernetes protobuf body. */
 export const magic: Uint8Array = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);
 
-/** An object as a body: magic, then runtime.Unknown with its apiVersion and kind. @param type full type name */
+/** Encodes an object with the magic prefix and runtime.Unknown envelope. `type` is the full type name. */
 export function encodeProtobuf(object: Json, type: string): Bytes {
   return envelope(textOf(object["apiVersion"]), textOf(object["kind"]), encodeRaw(object, type));
 }
 
-/** The message alone, as it stands inside of a list. */
+/** Encodes an object without the envelope, as needed for list items. */
 export function encodeRaw(object: Json, type: string): Bytes {
   const writer = new BackwardWriter();
   writeMessage(writer, object, schemaOf(type));
@@ -33,7 +33,7 @@ export function envelope(apiVersion: string, kind: string, raw: Uint8Array): Byt
   return concatBytes([magic, writer.finish()]);
 }
 
-/** A list's message around the messages of its items. @param meta ListMeta */
+/** Encodes a list from its ListMeta and its already encoded items. */
 export function listMessage(meta: Json, items: readonly Uint8Array[]): Bytes {
   const writer = new BackwardWriter();
   for (let i = items.length - 1; i >= 0; i--) writer.bytesField(2, items[i] as Uint8Array);
@@ -43,7 +43,7 @@ export function listMessage(meta: Json, items: readonly Uint8Array[]): Bytes {
   return writer.finish();
 }
 
-/** One frame of a watch: 4 bytes of length, then a bare WatchEvent around an object with its envelope. */
+/** Encodes a watch frame: a 4-byte length, then a WatchEvent that contains the enveloped object. */
 export function watchFrame(type: string, object: Uint8Array): Bytes {
   const writer = new BackwardWriter();
   writer.bytesField(1, object);
@@ -66,10 +66,10 @@ interface Field {
   readonly type: FieldType;
 }
 
-/** How a message is written: fields and the messages that Go embeds, by number, the last first. */
+/** A message's fields and embedded messages in descending field number, the order in which they are written. */
 type Layout = readonly (Field | { readonly number: number; readonly embedded: Layout })[];
 
-/** Made at the first use of a type; a memo of constants. */
+/** Caches each type's layout. */
 const layouts = new Map<string, Layout>();
 
 function layoutOf(schema: TypeSchema): Layout {
@@ -144,7 +144,7 @@ function writeField(
   }
 }
 
-/** A list inside of a map is a message of its own: ExtraValue. */
+/** Writes a list-valued map entry, which is wrapped in its own message (ExtraValue). */
 function writeItems(writer: BackwardWriter, of: FieldType, value: unknown): void {
   const mark = writer.length;
   const items = Array.isArray(value) ? value : [];
@@ -219,7 +219,7 @@ function writeValue(writer: BackwardWriter, number: number, type: FieldType, val
   }
 }
 
-/** RawExtension, JSON and FieldsV1: JSON text in field 1. */
+/** Writes a RawExtension, JSON or FieldsV1, which holds JSON text in field 1. */
 function writeAny(writer: BackwardWriter, number: number, value: unknown): void {
   const mark = writer.length;
   writer.bytesField(1, utf8(JSON.stringify(value)));

@@ -3,8 +3,8 @@ import type { Bytes } from "../../base/bytes.ts";
 import { BackwardWriter } from "../../base/protobuf_writer.ts";
 
 /**
- * OpenAPI documents in gnostic's protobuf form (openapi.v2 and openapi.v3 of OpenAPIv2.proto, OpenAPIv3.proto), as far
- * as our documents go. The fields of a message are a table of JSON name, number and writer.
+ * Encodes OpenAPI documents in gnostic's protobuf format (OpenAPIv2.proto, OpenAPIv3.proto), covering only the fields
+ * that our documents use. Each message is a table of JSON name, field number and writer.
  */
 
 /** Writes one field: its value, then its tag. */
@@ -16,7 +16,7 @@ const flag: FieldWriter = (writer, number, value) => value === true ? writer.var
 const whole: FieldWriter = (writer, number, value) => writer.varintField(number, Number(value));
 const double: FieldWriter = (writer, number, value) => writer.doubleField(number, Number(value));
 
-/** Any: yaml = 2. JSON is YAML. */
+/** Writes gnostic's Any, whose field 2 holds YAML. JSON is valid YAML. */
 const any: FieldWriter = (writer, number, value) => {
   const mark = writer.length;
   writer.textField(2, JSON.stringify(value));
@@ -31,8 +31,9 @@ function list(write: FieldWriter): FieldWriter {
 }
 
 /**
- * The inside of a message. @param fields asked for once, at first use: schemas contain schemas
- * @param extensions number of the repeated NamedAny that takes `x-...`
+ * Returns a writer for a message's fields.
+ * @param fields called lazily, because schemas are recursive
+ * @param extensions the number of the repeated NamedAny field that holds `x-...` keys
  */
 function body(fields: () => Fields, extensions?: number): (writer: BackwardWriter, value: Json) => void {
   let table: Fields | undefined;
@@ -77,7 +78,7 @@ function named(writer: BackwardWriter, number: number, name: string, write: Fiel
   writer.message(number, mark);
 }
 
-/** A message with one field alone. */
+/** Returns a writer for a message whose only field is `at`. */
 function wrapped(at: number, write: FieldWriter): FieldWriter {
   return (writer, number, value) => {
     const mark = writer.length;
@@ -132,7 +133,7 @@ const bodyParameter = message(() => [
   ["schema", 5, schema2],
 ]);
 
-/** Query parameters have one field (allowEmptyValue = 5) that path parameters lack: later numbers move up by one. */
+/** Query parameters have an extra field (allowEmptyValue = 5), which shifts later field numbers by one. */
 const plainParameter = (shift: 0 | 1) =>
   message(() => [
     ["required", 1, flag],
@@ -194,7 +195,7 @@ const document2 = body(() => [
 // OpenAPI v3.
 
 const reference: FieldWriter = message(() => [["$ref", 1, text]]);
-/** Most places take either: the thing itself = 1, or a reference = 2. */
+/** Writes a oneof that holds either the value (field 1) or a reference (field 2). */
 const orReference = (write: FieldWriter) =>
   oneOf((value) => "$ref" in value ? wrapped(2, reference) : wrapped(1, write));
 
@@ -277,7 +278,7 @@ const document3 = body(() => [
   ["components", 5, message(() => [["schemas", 1, map(orReference(schema3))]])],
 ], 9);
 
-/** A whole document, from its JSON form. */
+/** Encodes an OpenAPI JSON document as protobuf. */
 export function encodeOpenApi(document: Json, dialect: "v2" | "v3"): Bytes {
   const writer = new BackwardWriter();
   const write = dialect === "v2" ? document2 : document3;

@@ -6,10 +6,10 @@ export function hasProtobuf(info: Pick<ResourceInfo, "type">): boolean {
   return info.type.startsWith("io.k8s.") && findSchema(info.type) !== undefined;
 }
 
-/** Filled at first use; a memo of the generated tables. */
+/** A lazily built index from apiVersion and kind to type name. */
 const byKind = new Map<string, string>();
 
-/** The full type name behind an apiVersion and kind; undefined for what is not in the tables. */
+/** Returns the full type name for an apiVersion and kind, or undefined if it is not built in. */
 export function typeOfKind(apiVersion: string, kind: string): string | undefined {
   if (kind === "Status") return "io.k8s.apimachinery.pkg.apis.meta.v1.Status";
   if (byKind.size === 0) fillKinds();

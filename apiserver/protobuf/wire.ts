@@ -1,9 +1,9 @@
 import { ProtobufError } from "../../base/protobuf.ts";
 
-/** A field as it stands on the wire: a varint or fixed number, or the bytes of anything longer. */
+/** A raw protobuf field: a bigint for a varint, or bytes for the other wire types. */
 export type WireField = { readonly number: number; readonly value: bigint | Uint8Array };
 
-/** The fields of one message, in order. Every length is checked against what is there. @throws ProtobufError */
+/** Yields the fields of a message in order, checking all lengths against the buffer. @throws ProtobufError */
 export function* readFields(bytes: Uint8Array): Generator<WireField> {
   let at = 0;
   const varint = (): bigint => {

@@ -12,16 +12,13 @@ import type { Writing } from "./writing.ts";
 
 export interface Allocation {
   readonly side: readonly SideWrite[];
-  /** Called when keys of `side` were taken by others: throws where the client had asked for just those. */
+  /** Called when keys in `side` are already allocated. Throws if the client requested those specific values. */
   onTaken(indexes: readonly number[]): void;
 }
 
 const nothing: Allocation = { side: [], onTaken: () => {} };
 
-/**
- * Returns the allocations and releases that go with writing `object`: addresses and ports for Services, and none for
- * other kinds.
- */
+/** Returns the IP and node port allocations and releases for a Service write. Other kinds have none. */
 export function sideWritesFor(
   registry: Pick<Writing, "cidr" | "clock" | "random" | "strategy">,
   strategy: Strategy,
@@ -29,7 +26,7 @@ export function sideWritesFor(
   old: KubeObject | null,
 ): Allocation {
   if (strategy.info !== services) return nothing;
-  // Collected at first use: most Services need no node port.
+  // Computed lazily, because most Services need no node port.
   let ports: Set<number> | undefined;
   const allocation = allocate(object, old, {
     cidr: registry.cidr,
@@ -52,12 +49,12 @@ export function sideWritesFor(
   };
 }
 
-/** Returns the releases that go with removing an object. */
+/** Returns the writes that release a deleted Service's IPs and node ports. */
 export function sideWritesForRemoval(strategy: Strategy, old: KubeObject): readonly SideWrite[] {
   return strategy.info === services ? released(old, null) : [];
 }
 
-/** The IPv4 ranges, from /8 to /30, of the ServiceCIDRs that are not deleted. */
+/** Returns the IPv4 ranges (/8 to /30) of all ServiceCIDRs that are not terminating. */
 function openRanges({ cache }: Strategy): Cidr[] {
   return cache.list("").filter(({ parsed }) => parsed.metadata?.deletionTimestamp === undefined)
     .flatMap(({ parsed }) => texts(dig(parsed, "spec", "cidrs")))

@@ -35,15 +35,15 @@ export interface ApplyRequest {
   readonly body: Uint8Array;
   readonly force: boolean;
   readonly fieldValidation: FieldValidation;
-  /** Gets what is to be warned of. */
+  /** Collects warnings for the response. */
   readonly warnings: string[];
 }
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
 /**
- * PATCH with an applied configuration (KEP-555): creates what does not exist, else merges and keeps account of who owns
- * what. @throws ApiError 400, 404 for a sub-resource of nothing, 409 with a cause for every field that another owns
+ * Handles server-side apply (KEP-555): creates the object, or merges into it and tracks field ownership.
+ * @throws ApiError 400, 404 for a subresource of a missing object, or 409 for field ownership conflicts
  */
 export async function apply(
   registry: Applying,
@@ -76,13 +76,13 @@ export async function apply(
     if (!context.dryRun) delete object.metadata?.resourceVersion;
     return await create(registry, context, target.strategy, target.namespace, object, managedFields);
   } catch (error) {
-    // Someone was faster: then there is something to merge with.
+    // The object was created concurrently, so merge into it instead.
     if (!(error instanceof ApiError) || error.status.reason !== "AlreadyExists") throw error;
     return await onExisting();
   }
 }
 
-/** An apply's body, decoded, but with its nulls and empty collections. @throws ApiError 400, and as upstream 500 */
+/** Decodes an apply body, keeping nulls and empty collections. @throws ApiError 400, or 500 as upstream does */
 export function readConfig(
   reader: Strategy,
   expected: Pick<ResourceInfo, "group" | "version" | "kind">,
@@ -138,12 +138,12 @@ function parseConfig(body: Uint8Array): { readonly value: Json; readonly duplica
   throw badRequest(`error decoding YAML: error unmarshaling JSON: while decoding JSON: ${why}`);
 }
 
-/** kubectl and client-go send JSON under the name of YAML, and JSON is read ten times faster. */
+/** Tries JSON first: kubectl and client-go send JSON labeled as YAML, and it parses ten times faster. */
 function parseText(body: string): ReturnType<typeof parseYaml> {
   if (body.startsWith("{")) {
     try {
       const { value, duplicates } = parseJson(body);
-      // Only the YAML reader reports repeated keys as upstream does here.
+      // Duplicate keys fall through to the YAML parser, which reports them as upstream does.
       if (duplicates.length === 0) return { value, duplicates };
     } catch (error) {
       if (!(error instanceof JsonSyntaxError)) throw error;
@@ -152,7 +152,7 @@ function parseText(body: string): ReturnType<typeof parseYaml> {
   return parseYaml(body);
 }
 
-/** The object that the configuration leads to, with its managedFields. @param live {} to create one */
+/** Merges the applied configuration into `live` ({} on create) and updates managedFields. */
 export function merged(
   registry: Applying,
   context: WriteContext,
@@ -168,8 +168,7 @@ export function merged(
   let managers = decodeManagers(live.metadata?.managedFields) ?? [];
   const hasStatus = strategy.info.subresources.includes("status");
   if (exists && managers.length === 0) {
-    // Fields that were never tracked go to one manager that stands for all earlier ones. It manages the main resource,
-    // and so not the status.
+    // Assign untracked fields, except the status, to the `before-first-apply` manager.
     const { status: _status, ...rest } = live as Json;
     const before = { ...writer, manager: "before-first-apply", subresource: "" };
     managers = [...trackUpdate([], before, {}, hasStatus ? rest : live, type)];
@@ -196,7 +195,7 @@ export function merged(
   }
   // Decoding drops the nulls and empty collections again.
   const head = { apiVersion: config.apiVersion, kind: config.kind };
-  // No one owns a new object's status, but a Node keeps it; the other kinds reset it.
+  // Pass on a new object's status, without an owner. A Node keeps it; other kinds reset it later.
   const { status } = exists ? {} : config as Json;
   const whole = { ...head, ...status ? { status } : {}, ...applied.object };
   const object = strategy.codec.decodeApplied?.(whole, "result") ?? strategy.codec.decodeValue(whole, "Ignore").object;
@@ -216,8 +215,8 @@ export function merged(
 }
 
 /**
- * Whether every conflict is about a field that client-side apply set to the value that it still has: then `kubectl apply
- * --server-side` takes over from `kubectl apply` without being forced.
+ * Returns whether all conflicting fields still match the last-applied annotation. If so, kubectl can switch from
+ * client-side to server-side apply without forcing.
  */
 function ownsByAnnotation(
   live: KubeObject,
@@ -238,7 +237,7 @@ function ownsByAnnotation(
   return conflicts.every(({ fields }) => isEmpty(difference(fields, owned)));
 }
 
-/** As kubectl writes it: sorted keys, a newline at the end, without itself. */
+/** Builds the last-applied annotation like kubectl: sorted keys, a final newline, and not nested in itself. */
 function annotationOf(config: KubeObject): string {
   const { annotations, ...meta } = config.metadata ?? {};
   const { [lastApplied]: _itself, ...others } = annotations ?? {};

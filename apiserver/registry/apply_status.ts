@@ -9,8 +9,8 @@ import type { Strategy } from "./strategy.ts";
 import { modify } from "./write.ts";
 
 /**
- * The apiserver's own report in the status of a cluster-scoped object, as a forced server-side apply.
- * @param statusOf the fields to set, from the present object; null for none
+ * Updates a cluster-scoped object's status with a forced server-side apply by the apiserver.
+ * @param statusOf returns the fields to set given the current object, or null to skip the write
  */
 export async function applyStatus(
   registry: Modifying & { readonly clock: Clock },

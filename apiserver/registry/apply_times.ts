@@ -2,8 +2,8 @@ import { equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 
 /**
- * An apply of `data: {}` or `paused: false` looks like a change until the object is prepared for storage. If only the
- * times of managedFields are left of it, they are taken back, so that nothing is written.
+ * Restores the old managedFields if only their timestamps changed, so that a no-op apply (such as `data: {}` or
+ * `paused: false`) causes no write.
  */
 export function keepTimesIfUnchanged(object: KubeObject, old: KubeObject): void {
   const managedFields = old.metadata?.managedFields;

@@ -15,20 +15,20 @@ export function parseCidr(text: string): Cidr {
   return { text, first, size };
 }
 
-/** The n-th address; 0 is the network's own, which is never given out. */
+/** Returns the n-th address of the range. Index 0 is the network address, which is never allocated. */
 export function addressAt(cidr: Cidr, n: number): string {
   return formatIpv4(cidr.first + n);
 }
 
 export function contains(cidr: Cidr, address: string): boolean {
   const value = parseIpv4Sloppy(address);
-  // Neither the network's nor the broadcast address.
+  // Exclude the network and broadcast addresses.
   return value !== undefined && value > cidr.first && value < cidr.first + cidr.size - 1;
 }
 
 /**
- * Where addresses that nobody asked for by number come from: the upper part, so that the lower stays free for those who
- * do ask (KEP-3070: the lower min(max(16, size/16), 256) are kept).
+ * Returns the first offset for dynamic allocation. The lowest min(max(16, size/16), 256) addresses are left for
+ * explicit requests (KEP-3070).
  */
 export function dynamicStart(cidr: Cidr): number {
   if (cidr.size <= 16) return 1;

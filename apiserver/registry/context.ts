@@ -7,7 +7,7 @@ import type { EventLeases } from "./event_leases.ts";
 import type { Strategy } from "./strategy.ts";
 import type { Turns } from "./turns.ts";
 
-/** Every kind's objects: what this server's caches have of them, and the store that they are in. */
+/** Access to objects of any kind, through the watch caches or the store. */
 export interface Objects {
   readonly store: StoreAccess;
   strategy(info: ResourceInfo): Strategy;
@@ -26,25 +26,25 @@ export interface Reading {
   readonly gate: ReadGate;
 }
 
-/** The options of one write request, beside its object. */
+/** The options and state of one write request. */
 export interface WriteContext {
   readonly user: User;
   readonly dryRun: boolean;
   /** Texts for Warning headers: admission adds to them. */
   readonly warnings: string[];
-  /** Notes something for the audit log; absent: the request is not audited. */
+  /** Adds an audit annotation. Undefined if the request is not audited. */
   readonly annotate?: (key: string, value: string) => void;
-  /** The manager that is to own the fields which this write sets. It is undefined for the server's own writes. */
+  /** The field manager of this write. Undefined for the server's internal writes. */
   readonly manager?: string;
 }
 
-/** A written object: its bytes with resourceVersion, for the answer. */
+/** The status code and response body of a write. The bytes include the new resourceVersion. */
 export interface Written {
   readonly code: 200 | 201;
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 
-/** A place among the long-running requests. */
+/** A reserved slot for a long-running request. */
 export interface WatchHold {
   /** Idempotent. */
   release(): void;

@@ -6,19 +6,19 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { isRecord } from "../../api/json_value.ts";
 
 export interface ContinueToken {
-  /** The revision of the first page; -1: whatever is current (an inconsistent continuation). */
+  /** The revision of the first page, or -1 to continue inconsistently at the current revision. */
   readonly revision: number;
-  /** First key of the page, below the resource's prefix. */
+  /** The first key of the page, relative to the resource's prefix. */
   readonly start: string;
 }
 
-/** Upstream's own form: base64url without padding of `{"v":"meta.k8s.io/v1","rv":N,"start":"ns/name\u0000"}`. */
+/** Encodes upstream's format: unpadded base64url of `{"v":"meta.k8s.io/v1","rv":N,"start":"ns/name\u0000"}`. */
 export function encodeContinue(token: ContinueToken): string {
   const bytes = utf8(JSON.stringify({ v: "meta.k8s.io/v1", rv: token.revision, start: token.start }));
   return encodeBase64Url(bytes);
 }
 
-/** @param namespace of the request, which the page must not leave @throws ApiError 400 */
+/** Decodes a continue token, confining it to the request's `namespace`. @throws ApiError 400 */
 export function decodeContinue(text: string, namespace: string): ContinueToken {
   const refusal = (why: string) => badRequest(`invalid continue token: continue key is not valid: ${why}`);
   const bad = /[^\w-]/.exec(text)?.index ?? (text.length % 4 === 1 ? text.length - 1 : -1);
@@ -40,7 +40,7 @@ export function decodeContinue(text: string, namespace: string): ContinueToken {
   if (v !== "meta.k8s.io/v1") throw refusal(`server does not recognize this encoded version ${v}`);
   if (rv === 0) throw refusal("incorrect encoded start resourceVersion (version meta.k8s.io/v1)");
   if (given === "") throw refusal("encoded start key empty (version meta.k8s.io/v1)");
-  // A token is the client's word: it must lead neither out of the resource's keys nor into another namespace.
+  // The token is untrusted input: it must not escape the resource's key prefix or the namespace.
   const start = given.replace(/^\//, "");
   if (start.split("/").some(isTraversal)) throw refusal(given);
   return {

@@ -29,10 +29,10 @@ import { asReadBack, bytesToStore, keyOf, namespaceKey, writeObject } from "./wr
 import type { Writing } from "./writing.ts";
 
 /**
- * POST, in upstream's order: default, note the owners of fields, mutate, name, prepare, validate, review,
- * then "write if there is nothing under the key".
- * @param object the decoded body, changed in place
- * @param owners managedFields when they are known already: an apply's
+ * Creates an object in upstream's order: defaulting, field tracking, mutating admission, name generation, preparation,
+ * validation, validating admission, then a write if the key does not exist.
+ * @param object the decoded body, modified in place
+ * @param owners the managedFields, if an apply has already computed them
  */
 export async function create(
   registry: Writing,
@@ -59,7 +59,7 @@ export async function create(
   let reviewed = false;
   for (let attempt = 1;; attempt++) {
     const name = generate ? generatedName(generateName, (bound) => registry.random.int(bound)) : givenName;
-    // Preparing may copy the name into the object, as into a Job's labels, so a name known to be taken is skipped first.
+    // Skip a taken name before `prepareForCreate`, which may copy it into the object (e.g. a Job's labels).
     if (!generate || strategy.cache.get(namespace, name) === undefined) {
       object.metadata = { ...object.metadata, name, ...stamp };
       if (!reviewed) strategy.prepareForCreate(object);
@@ -70,7 +70,7 @@ export async function create(
         await registry.admission.review(admissionOf(strategy, namespace, object), context);
         reviewed = true;
       }
-      // Upstream's storage layer refuses this, which a dry run never reaches.
+      // Upstream rejects this in its storage layer, which a dry run does not reach.
       if (/^\d*[1-9]\d*$/.test(resourceVersion.slice(0, 20)) && !context.dryRun) {
         throw plainFailure("resourceVersion should not be set on objects to be created");
       }
@@ -82,7 +82,7 @@ export async function create(
   }
 }
 
-/** A dry run answers with the resourceVersion that it was sent. */
+/** Echoes the request's resourceVersion in a dry-run response. */
 function withResourceVersion(written: Written, resourceVersion: string): Written {
   if (resourceVersion === "") return written;
   const object = parseCached(written);
@@ -112,7 +112,7 @@ async function insert(
   const name = object.metadata?.name ?? "";
   const key = keyOf(strategy, namespace, name);
   for (let attempt = 0; attempt < limits.allocationAttempts; attempt++) {
-    // An attempt that finds its address taken starts over from the object without it.
+    // Clone a Service so that a retry after an allocation conflict starts without the allocated values.
     const copy = info === services ? clone(object) : object;
     const allocation: Allocation = sideWritesFor(registry, strategy, copy, null);
     const stored = await bytesToStore(cache.resource, copy);
@@ -141,7 +141,7 @@ async function insert(
   throw serverTimeout(info, "create", 1);
 }
 
-/** The object's namespace must be that of the URL; where it says none, it gets that. */
+/** Defaults the object's namespace to the URL's, and rejects a mismatch. */
 export function checkNamespace(strategy: Strategy, object: KubeObject, namespace: string): void {
   const meta = object.metadata ??= {};
   if (!strategy.info.namespaced) {
@@ -154,7 +154,7 @@ export function checkNamespace(strategy: Strategy, object: KubeObject, namespace
   }
 }
 
-/** Fields that only the server sets. */
+/** Removes the metadata fields that only the server may set. */
 function wipeServerFields(object: KubeObject): void {
   const meta = object.metadata ??= {};
   delete meta.uid;
@@ -165,7 +165,7 @@ function wipeServerFields(object: KubeObject): void {
   delete meta.managedFields;
 }
 
-/** Owner references that are the same in every field become one, with a warning. */
+/** Removes duplicate owner references and adds a warning. */
 export function foldOwners({ metadata }: KubeObject, context: WriteContext): void {
   const owners = metadata?.ownerReferences;
   if (metadata === undefined || owners === undefined || owners.length < 2) return;

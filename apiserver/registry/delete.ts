@@ -17,7 +17,7 @@ import { modify, type Next } from "./write.ts";
 import type { Writing } from "./writing.ts";
 
 export type Deleted =
-  /** Still there, or the kind answers with what was deleted. */
+  /** The object still exists, or its kind returns the deleted object instead of a Status. */
   | { readonly kind: "object"; readonly written: Written; readonly isGone: boolean }
   | { readonly kind: "status"; readonly status: Status };
 
@@ -25,7 +25,7 @@ function isSystemPriorityClass({ info }: Strategy, name: string): boolean {
   return info === priorityClasses && (name === "system-cluster-critical" || name === "system-node-critical");
 }
 
-/** DELETE of one object. */
+/** Deletes one object. */
 export async function remove(
   registry: Writing,
   context: WriteContext,
@@ -84,10 +84,7 @@ function nextFor(registry: Writing, strategy: Strategy, object: KubeObject, opti
   }
 }
 
-/**
- * A namespace first becomes Terminating; its controller empties it and takes the finalizer away, and with the last one
- * it is gone.
- */
+/** Marks a namespace Terminating. It is removed once its controller has emptied it and no finalizer remains. */
 function nextForNamespace(registry: Writing, object: KubeObject, options: DeleteOptions): Next {
   const finalizers = items(dig(object, "spec", "finalizers"));
   const step = deletionStep(object, options, 0, registry.clock.now());
@@ -103,14 +100,14 @@ function nextForNamespace(registry: Writing, object: KubeObject, options: Delete
   return { kind: "put", object: Object.assign({}, marked, { status }) };
 }
 
-/** Upstream marks a pod as deleted even when it goes at once, and answers with that. */
+/** Returns the pod with deletion fields set, as upstream responds even for an immediate delete. */
 function removedPod(pod: KubeObject, now: number): KubeObject {
   const meta = { ...pod.metadata, deletionTimestamp: formatTime(now), deletionGracePeriodSeconds: 0 };
   if (pod.metadata?.deletionTimestamp === undefined && meta.generation !== undefined) meta.generation++;
   return { ...pod, metadata: meta };
 }
 
-/** @throws ApiError 409 when it is not the object, or the version of it, that the client meant */
+/** @throws ApiError 409 if the object's UID or resourceVersion does not match the delete preconditions */
 export function checkPreconditions(strategy: Strategy, object: KubeObject, options: DeleteOptions): void {
   const mismatch = unmet(options, object);
   if (mismatch === undefined) return;
@@ -123,7 +120,7 @@ export function checkPreconditions(strategy: Strategy, object: KubeObject, optio
   throw conflict({ group: info.group, resource: info.kind }, name, why);
 }
 
-/** DELETE of a collection: each selected object by itself; what vanishes meanwhile counts as deleted. Answers what it deleted. */
+/** Deletes each selected object individually, ignoring those already gone. Returns the deleted objects. */
 export async function removeCollection(
   registry: Writing & Reading,
   context: WriteContext,
@@ -135,7 +132,7 @@ export async function removeCollection(
   const page = await list(registry, strategy.cache, target.namespace, target.selection, target.listOptions);
   const selected = page.objects.filter(({ name }) => !isSystemPriorityClass(strategy, name));
   const objects: CachedObject[] = [];
-  // Many at once share the store's syncs.
+  // Concurrent deletes share the store's fsyncs.
   for (let at = 0; at < selected.length; at += limits.collectionDeletes) {
     const outcomes = await Promise.allSettled(
       selected.slice(at, at + limits.collectionDeletes).map(async (cached) => {

@@ -26,8 +26,8 @@ import { detailText, reasonText, violations } from "./evaluate.ts";
 import { isStricter, levelText, type LevelVersion, type Policy, policyOf, sameLevel } from "./policy.ts";
 
 /**
- * PodSecurity: pods must keep to the level that their namespace enforces; what it warns of is a Warning header, for
- * workloads too, whose pods would be refused later.
+ * Rejects pods that violate their namespace's `enforce` level. Violations of the `warn` level, also in the pod
+ * templates of workloads, produce a Warning header.
  * @see KEP-2579; kubernetes staging/src/k8s.io/pod-security-admission/admission
  */
 export const podSecurity: AdmissionPluginDefinition = {
@@ -83,7 +83,7 @@ function admitNamespace(objects: Objects, context: WriteContext, object: KubeObj
   context.warnings.push(...warningsForPods(objects, object.metadata?.name ?? "", now));
 }
 
-/** Warns of existing pods that a stricter level would refuse. They keep running. */
+/** Returns warnings for existing pods that violate the new level. The pods keep running. */
 function warningsForPods(objects: Objects, namespace: string, level: LevelVersion): string[] {
   const all = objects.strategy(pods).cache.list(namespace);
   const checked = all.slice(0, limits.podSecurityPods);
@@ -114,14 +114,14 @@ function podsText(names: readonly string[], reason: string): string {
   return `${first} (and ${others.length} other ${others.length === 1 ? "pod" : "pods"}): ${reason}`;
 }
 
-/** The pod that an object is or makes; null where there is none. */
+/** Returns the metadata and spec of a pod or of a workload's pod template, or null for other objects. */
 function subjectOf(info: ResourceInfo, object: KubeObject): Subject | null {
   if (info === pods) return subject(object.metadata, dig(object, "spec"));
   const template = templateOf(info, object) as PodTemplateSpec | undefined;
   return template === undefined ? null : subject(template.metadata, template.spec);
 }
 
-/** A template of the wrong shape never gets here: decoding has refused it. */
+/** The cast is safe because decoding has already rejected malformed templates. */
 function subject(metadata: ObjectMeta | undefined, spec: unknown): Subject | null {
   return isRecord(spec) ? { metadata: metadata ?? {}, spec: spec as unknown as PodSpec } : null;
 }
@@ -143,7 +143,7 @@ function templateOf(info: ResourceInfo, object: KubeObject): unknown {
   return undefined;
 }
 
-/** Whether a pod's update needs a new check. Among its mutable fields, images and ephemeral containers matter. */
+/** Returns whether a pod update needs a new check because it changes images or ephemeral containers. */
 function isSignificant(pod: Pod, old: Pod): boolean {
   const parts = (of: Pod) => {
     const { containers = [], initContainers = [], ephemeralContainers = [] } = of.spec ?? {} as PodSpec;

@@ -13,7 +13,7 @@ import {
 } from "./check.ts";
 
 /**
- * The rules of `baseline`: nothing by which a pod takes over its node. In upstream's order and words.
+ * The `baseline` checks, which prevent known privilege escalations. Order and messages match upstream.
  * @see kubernetes staging/src/k8s.io/pod-security-admission/policy
  */
 export const baselineChecks: readonly Check[] = [
@@ -160,7 +160,7 @@ export function isGoodSeccomp(type: string | undefined): boolean {
   return type === "RuntimeDefault" || type === "Localhost";
 }
 
-/** Explicit bad values; what is left out is not judged. */
+/** Reports seccomp profiles that are explicitly set to a forbidden type. An unset profile is allowed. */
 export function seccomp({ spec }: Subject): Violation | null {
   const podType = spec.securityContext?.seccompProfile?.type;
   const isPodBad = podType !== undefined && !isGoodSeccomp(podType);
@@ -176,7 +176,7 @@ export function seccomp({ spec }: Subject): Violation | null {
   };
 }
 
-/** Safe sysctls by the first minor that has them. */
+/** Maps each safe sysctl to the first Kubernetes minor version that allows it. */
 const safeSysctls: Readonly<Record<string, number>> = {
   "kernel.shm_rmid_forced": 0,
   "net.ipv4.ip_local_port_range": 0,

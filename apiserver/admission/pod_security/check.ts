@@ -8,7 +8,7 @@ export interface Subject {
   readonly spec: PodSpec;
 }
 
-/** Why a pod is refused: in a word, and in detail. */
+/** A failed check, with a short reason and a detailed explanation. */
 export interface Violation {
   readonly reason: string;
   readonly detail: string;
@@ -16,20 +16,19 @@ export interface Violation {
 
 /** One rule of the Pod Security Standards. */
 export interface Check {
-  /** The first v1 minor whose policy has it. */
+  /** The first Kubernetes minor version whose policy includes the check. */
   readonly since: number;
-  /** Not for pods of Windows, which lack what it is about (from v1.25 on). */
+  /** Skips the check for Windows pods, from v1.25 on. */
   readonly linuxOnly?: boolean;
-  /** Not for pods with users of their own, whose root is nobody on the node (from v1.35 on). */
+  /** Skips the check for pods in a user namespace (`hostUsers: false`), from v1.35 on. */
   readonly hostUsersOnly?: boolean;
-  /** A rule of the stricter level that says it all. */
+  /** The ID of a `restricted` check that supersedes this one. */
   readonly coveredBy?: string;
   readonly id: string;
   /** @param minor the policy's version */
   run(subject: Subject, minor: number): Violation | null;
 }
 
-/** Names of the containers that are bad. */
 export function badContainers(spec: PodSpec, isBad: (container: Container) => boolean): string[] {
   return allContainers(spec).filter(isBad).map((container) => container.name);
 }
@@ -38,7 +37,7 @@ export function joinQuoted(names: readonly string[]): string {
   return names.map((name) => `"${name}"`).join(", ");
 }
 
-/** `container "a"` or `containers "a", "b"` */
+/** Formats names as `container "a"` or `containers "a", "b"`. */
 export function containerText(names: readonly string[]): string {
   return `${plural("container", names.length)} ${joinQuoted(names)}`;
 }
@@ -47,7 +46,7 @@ export function plural(noun: string, count: number): string {
   return count === 1 ? noun : `${noun}s`;
 }
 
-/** `pod and container "a"`: who set a bad value. */
+/** Formats where a forbidden value is set, such as `pod and container "a"`. */
 export function settersText(isPodBad: boolean, names: readonly string[]): string {
   return [...(isPodBad ? ["pod"] : []), ...(names.length > 0 ? [containerText(names)] : [])].join(" and ");
 }

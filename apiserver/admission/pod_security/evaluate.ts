@@ -3,9 +3,9 @@ import type { Check, Subject, Violation } from "./check.ts";
 import type { LevelVersion } from "./policy.ts";
 import { restrictedChecks } from "./restricted.ts";
 
-/** From this minor on, rules about Linux alone spare pods that say they are Windows. */
+/** From this minor version on, Linux-only checks skip pods with `os.name: windows`. */
 const windowsSince = 25;
-const ownUsersSince = 35;
+const userNamespacesSince = 35;
 
 /** Returns the pod's violations of the policy. */
 export function violations({ level, minor }: LevelVersion, subject: Subject): Violation[] {
@@ -20,16 +20,16 @@ export function violations({ level, minor }: LevelVersion, subject: Subject): Vi
 
 function applies(check: Check, minor: number, { spec }: Subject): boolean {
   if (check.since > minor) return false;
-  if (check.hostUsersOnly === true && minor >= ownUsersSince && spec.hostUsers === false) return false;
+  if (check.hostUsersOnly === true && minor >= userNamespacesSince && spec.hostUsers === false) return false;
   return check.linuxOnly !== true || minor < windowsSince || spec.os?.name !== "windows";
 }
 
-/** `hostPort (container "a" uses hostPort 80), privileged (...)` */
+/** Formats violations as `hostPort (container "a" uses hostPort 80), privileged (...)`. */
 export function detailText(all: readonly Violation[]): string {
   return all.map(({ reason, detail }) => detail === "" ? reason : `${reason} (${detail})`).join(", ");
 }
 
-/** `hostPort, privileged` */
+/** Formats only the reasons, as in `hostPort, privileged`. */
 export function reasonText(all: readonly Violation[]): string {
   return all.map(({ reason }) => reason).join(", ");
 }

@@ -46,19 +46,18 @@ export function policyOf(labels: Labels): { readonly policy: Policy; readonly pr
   return { policy: { enforce, audit, warn }, problems };
 }
 
-/** Null for what is no version. */
+/** Parses `latest` or `v1.MINOR`. Returns null for an invalid version. */
 function minorOf(text: string): number | null {
   if (text === "latest") return Infinity;
   const match = /^v1\.(\d|[1-9]\d*)$/.exec(text);
   return match === null ? null : Number(match[1]);
 }
 
-/** `baseline:v1.30` */
+/** Formats a level and version as in `baseline:v1.30`. */
 export function levelText({ level, minor }: LevelVersion): string {
   return `${level}:${minor === Infinity ? "latest" : `v1.${minor}`}`;
 }
 
-/** Whether `a` is stricter than `b`. */
 export function isStricter(a: Level, b: Level): boolean {
   return levels.indexOf(a) > levels.indexOf(b);
 }

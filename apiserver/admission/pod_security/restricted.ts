@@ -13,7 +13,7 @@ import {
   type Violation,
 } from "./check.ts";
 
-/** The rules that `restricted` adds to `baseline`: no root, no rights that are not asked for. */
+/** The checks that `restricted` adds to `baseline`, such as running as non-root and dropping capabilities. */
 export const restrictedChecks: readonly Check[] = [
   { id: "allowPrivilegeEscalation", since: 8, linuxOnly: true, run: escalation },
   { id: "capabilities_restricted", since: 22, linuxOnly: true, run: capabilities },

@@ -13,7 +13,7 @@ import { choose } from "./select.ts";
 
 const kinds = { policies: validatingAdmissionPolicies, bindings: validatingAdmissionPolicyBindings };
 
-/** ValidatingAdmissionPolicies, each through each of its bindings, by name. @throws ApiError for the first that denies */
+/** Evaluates ValidatingAdmissionPolicies in name order, once per binding. @throws ApiError on the first denial */
 export async function checkPolicies(needs: AdmissionNeeds, context: WriteContext, it: Admission): Promise<void> {
   const chosen = await choose<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding>(needs, kinds, it);
   if (chosen.length === 0) return;
@@ -62,8 +62,8 @@ function act(
 }
 
 function denied(info: ResourceInfo, name: string, message: string, { reason }: Complaint): ApiError {
-  const told = reason === "" ? "Invalid" : reason;
-  const code = Object.entries(statusCodes).find(([each]) => each === told)?.[1] ?? 422;
+  const statusReason = reason === "" ? "Invalid" : reason;
+  const code = Object.entries(statusCodes).find(([each]) => each === statusReason)?.[1] ?? 422;
   const { status } = forbidden(info, name, message, [{ message }]);
-  return new ApiError({ ...status, reason: told, code });
+  return new ApiError({ ...status, reason: statusReason, code });
 }

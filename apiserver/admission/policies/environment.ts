@@ -1,4 +1,4 @@
-/** The types of what admission expressions may name. @see apiserver pkg/admission/plugin/cel */
+/** The CEL types of the variables in admission expressions. @see apiserver pkg/admission/plugin/cel */
 import type { Environment } from "../../../api/cel/check.ts";
 import { compile } from "../../../api/cel/compile.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
@@ -63,7 +63,10 @@ export const mutationTypes: Omit<Environment, "variables"> = {
     name === "JSONPatch" ? jsonPatchType : /^Object(\.|$)/.test(name) ? { ...appliedType, name } : undefined,
 };
 
-/** The type of `variables`. Each sees those before it. @param visit is told of each, and of what it may name */
+/**
+ * Returns the CEL type of `variables`. Each variable can reference the earlier ones.
+ * @param visit called with each expression and the environment in which it compiles
+ */
 export function variablesOf(
   list: readonly Variable[],
   given: Environment["variables"],

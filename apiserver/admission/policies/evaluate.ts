@@ -4,7 +4,7 @@ import { CelError, type Value } from "../../../api/cel/values.ts";
 import { PatternError } from "../../../api/cel/patterns.ts";
 import { evaluator, failureOf, type Sources } from "./scope.ts";
 
-/** One complaint: what the client hears, and the reason that the policy gives it. */
+/** A failed validation or an evaluation error, with the message for the client. */
 export interface Complaint {
   readonly message: string;
   /** A Status reason; "" for the default. */
@@ -16,7 +16,7 @@ export interface Complaint {
 /** The result of evaluating a policy on a write. */
 export interface Judgement {
   readonly complaints: readonly Complaint[];
-  /** For the audit log. */
+  /** The audit annotations. */
   readonly annotations: readonly (readonly [key: string, value: string])[];
 }
 
@@ -56,8 +56,10 @@ export function judge(
   for (const { key, valueExpression } of spec.auditAnnotations ?? []) {
     try {
       const value = run(valueExpression);
-      // Null: this time there is nothing to be noted.
-      if (typeof value === "string" && value.trim() !== "") annotations.push([key, value.slice(0, noteLength)]);
+      // A null or blank value produces no annotation.
+      if (typeof value === "string" && value.trim() !== "") {
+        annotations.push([key, value.slice(0, annotationLengthMax)]);
+      }
     } catch (error) {
       complaints.push(...failure(error, valueExpression));
     }
@@ -65,8 +67,8 @@ export function judge(
   return { complaints, annotations };
 }
 
-/** The longest note; upstream's maxAuditAnnotationValueLength. */
-const noteLength = 10 * 1024;
+/** Matches upstream's maxAuditAnnotationValueLength. */
+const annotationLengthMax = 10 * 1024;
 
 function messageOf({ expression, message, messageExpression }: Validation, run: (text: string) => Value): string {
   if (messageExpression !== undefined) {
@@ -74,7 +76,7 @@ function messageOf({ expression, message, messageExpression }: Validation, run: 
       const made = run(messageExpression);
       if (typeof made === "string" && made.trim() !== "" && !made.includes("\n")) return made.trim();
     } catch (error) {
-      // A message that cannot be made is no reason to let the write through, nor to hide why it is refused.
+      // If `messageExpression` fails, fall back to the static message; the write is still rejected.
       if (!(error instanceof CelError || error instanceof PatternError)) throw error;
     }
   }

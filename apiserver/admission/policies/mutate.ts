@@ -19,14 +19,14 @@ const kinds = { policies: mutatingAdmissionPolicies, bindings: mutatingAdmission
 
 type Bound = Chosen<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>;
 
-/** Something that a mutation's expression made and that cannot be applied. */
+/** Thrown when the result of a mutation expression cannot be applied. */
 class MutationError extends Error {
   override readonly name = "MutationError";
 }
 
 /**
- * MutatingAdmissionPolicies (KEP-3962), by the names of their bindings; each mutation sees what those before it made.
- * Changes `it.object` in place. @throws ApiError 403 with what every policy that fails has to say
+ * Applies MutatingAdmissionPolicies (KEP-3962) to `it.object` in place, in the order of their bindings' names.
+ * @throws ApiError 403 listing the errors of all failed policies
  */
 export async function mutateByPolicies(
   needs: AdmissionNeeds,
@@ -53,7 +53,7 @@ export async function mutateByPolicies(
   if (problems.length > 0) throw refused(it, problems);
 }
 
-/** False: its match conditions are not met. */
+/** Applies one policy's mutations for one parameter. Returns false if its match conditions are not met. */
 function mutateOnce(
   bound: Bound,
   strategy: Strategy,
@@ -119,7 +119,7 @@ function merged(present: KubeObject, value: Value, strategy: Strategy): unknown 
   return mergeValues(present, config, type);
 }
 
-/** A literal's type says where it stands: what stands elsewhere is a mistake. */
+/** Checks that each object literal's type name, such as `Object.spec`, matches its field path. */
 function checkTypeNames(value: Value, expected: string): void {
   if (isList(value)) {
     for (const item of value) checkTypeNames(item, expected);
@@ -145,7 +145,7 @@ function patched(present: KubeObject, value: Value): unknown {
     return applyJsonPatch(present, operations);
   } catch (error) {
     if (!(error instanceof PatchError)) throw error;
-    // A test that fails is the patch's own way to do nothing.
+    // A failed JSON Patch `test` operation makes the patch a no-op rather than an error.
     if (error.message.includes("test failed")) return present;
     throw new MutationError(`JSON Patch: ${error.message}`);
   }

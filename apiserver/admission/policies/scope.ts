@@ -42,7 +42,7 @@ export function authorizerOf(needs: AdmissionNeeds, { user }: WriteContext, it: 
   return new AuthorizerValue({ kind: "authorizer", ask, own });
 }
 
-/** Variables are worked out when an expression first asks for them, and once. */
+/** A map of policy variables that evaluates each one lazily and caches the result. */
 class Variables extends Map<string, Value> {
   readonly #compute: (expression: string) => Value;
   readonly #expressions: ReadonlyMap<string, string>;
@@ -67,7 +67,10 @@ class Variables extends Map<string, Value> {
   }
 }
 
-/** Evaluates the expressions of one policy about one write; they share a budget. @throws CelError, PatternError */
+/**
+ * Returns a function that evaluates one policy's expressions under a shared cost budget. That function throws CelError
+ * or PatternError.
+ */
 export function evaluator(
   variables: readonly Variable[] | undefined,
   sources: Sources,
@@ -85,7 +88,7 @@ export function evaluator(
   return run;
 }
 
-/** Why an expression could not be evaluated. @throws what is no failure of an expression */
+/** Formats an expression's evaluation error. Rethrows any other kind of error. */
 export function failureOf(error: unknown, expression: string): string {
   if (!(error instanceof CelError || error instanceof PatternError)) throw error;
   return `expression '${expression}' resulted in error: ${error.message}`;

@@ -22,19 +22,19 @@ interface BindingLike {
   };
 }
 
-/** A policy through one of its bindings. */
+/** A policy and one of its bindings, both matching a write. */
 export interface Chosen<P, B> {
   readonly policy: P;
   readonly binding: B;
-  /** The policy as cached: its identity is that of this version of it. */
+  /** The policy's cache entry, whose identity keys the cache of parsed expressions. */
   readonly owner: CachedObject;
-  /** Every object that the binding names as a parameter; null alone where the policy takes none. */
+  /** The parameter objects that the binding selects, or `[null]` if the policy takes none. */
   readonly params: readonly unknown[];
   /** The error in the binding, or "" for none. */
   readonly problem: string;
 }
 
-/** The policies that have a say in a write, by the names of their bindings. Nothing is parsed that was parsed before. */
+/** Returns the policies that match a write, ordered by binding name. */
 export async function choose<P extends PolicyLike, B extends BindingLike>(
   needs: AdmissionNeeds,
   kinds: { readonly policies: ResourceInfo; readonly bindings: ResourceInfo },
@@ -45,7 +45,7 @@ export async function choose<P extends PolicyLike, B extends BindingLike>(
   const { cache: policies } = needs.strategy(kinds.policies);
   const chosen: Chosen<P, B>[] = [];
   for (const cached of bindings.list("")) {
-    // Objects under these keys were checked against their schemas when they were written; nobody changes them here.
+    // The cast is safe: the object was validated when it was written, and is only read here.
     const binding = cached.parsed as unknown as B;
     const owner = policies.get("", binding.spec?.policyName ?? "");
     if (owner === undefined) continue;
@@ -62,7 +62,7 @@ function applies(needs: AdmissionNeeds, match: MatchResources | undefined, it: A
   if (match === undefined) return false;
   const named = (names: readonly string[] | undefined) => names === undefined || names.includes(it.name);
   const rules = (match.resourceRules ?? []).filter((rule) => named(rule.resourceNames));
-  // A binding without rules leaves them to its policy.
+  // A binding without resource rules matches whatever its policy matches.
   if (match.resourceRules !== undefined && !rules.some((rule) => ruleMatches(rule, it))) return false;
   const excluded = (match.excludeResourceRules ?? []).some((rule) =>
     named(rule.resourceNames) && ruleMatches(rule, it)

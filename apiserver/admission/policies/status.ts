@@ -18,8 +18,8 @@ type Needs = Modifying & {
 };
 
 /**
- * Checks the types of every generation of every ValidatingAdmissionPolicy, once, and says in its status what it found.
- * The apiservers know the types, so they do what upstream's controller manager does; whoever is first writes.
+ * Type-checks each generation of each ValidatingAdmissionPolicy and writes the warnings to its status. Upstream does
+ * this in the controller manager; here every apiserver does, and the first write wins.
  */
 export class PolicyStatus implements Subscriber {
   readonly trigger = null;

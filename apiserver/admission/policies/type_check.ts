@@ -8,7 +8,7 @@ import { dyn, fullNameOf, type Type } from "../../../api/cel/types.ts";
 import { authorizerVariables, requestVariables, variablesOf } from "./environment.ts";
 import { objectType } from "./object_types.ts";
 
-/** Kinds that one policy is checked against; upstream's bound. */
+/** The maximum number of kinds that one policy is checked against, as in upstream. */
 const maxTypes = 10;
 
 /**
@@ -70,7 +70,7 @@ function environmentOf(
   return { variables: { ...given, ...authorizerVariables, variables } };
 }
 
-/** Null: nothing. */
+/** Returns the expression's compile error or result type mismatch, or null if it is valid. */
 function problemOf(
   expression: string,
   wanted: string,

@@ -10,19 +10,17 @@ import { limits } from "../../limits.ts";
 import { askWebhook, UnreachableError } from "../../webhook_client.ts";
 import type { Admission, AdmissionNeeds, Operation } from "../plugin.ts";
 
-/** A webhook's response. */
 export interface WebhookResponse {
   readonly allowed: boolean;
-  /** Why not. */
+  /** The Status that explains a denial. */
   readonly status: Json;
-  /** A JSON Patch, parsed; null: none. */
+  /** The parsed JSON Patch, or null if there is none. */
   readonly patch: unknown;
   readonly warnings: readonly string[];
-  /** For the audit log. */
   readonly auditAnnotations: Json;
 }
 
-/** The webhook could not be asked, or its answer could not be read: the failure policy decides what that means. */
+/** A webhook call failed or returned an invalid response. The caller applies the `failurePolicy`. */
 export class CallError extends Error {
   override readonly name = "CallError";
 }
@@ -39,7 +37,7 @@ const optionKinds: Readonly<Record<Operation, string | null>> = {
   UPDATE: "UpdateOptions",
 };
 
-/** The request as a webhook and a CEL condition see it. */
+/** Builds the AdmissionRequest that is sent to webhooks and exposed to CEL as `request`. */
 export function admissionRequest(it: Admission, ask: Ask, uid: string): Json {
   const { group, version, resource } = it.info;
   const asked = it.requested ?? it.info;
@@ -62,7 +60,7 @@ export function admissionRequest(it: Admission, ask: Ask, uid: string): Json {
   };
 }
 
-/** Asks one webhook. @throws CallError; ApiError 400 when it has effects that a dry run must not have */
+/** Calls one webhook. @throws CallError, or ApiError 400 for a dry run if the webhook has side effects */
 export async function callWebhook(
   needs: AdmissionNeeds,
   hook: MutatingWebhook,
@@ -73,7 +71,7 @@ export async function callWebhook(
     throw badRequest(`admission webhook ${JSON.stringify(hook.name)} does not support dry run`);
   }
   const uid = needs.random.uuid();
-  // Earlier releases stored webhooks without the list.
+  // Webhooks stored by earlier releases may lack `admissionReviewVersions`.
   const version = hook.admissionReviewVersions?.find((each) => each === "v1" || each === "v1beta1");
   if (version === undefined) {
     throw new CallError("webhook does not accept known AdmissionReview versions (v1, v1beta1)");
@@ -115,13 +113,13 @@ function readVerdict(answer: unknown, apiVersion: string, uid: string): WebhookR
   };
 }
 
-/** The refusal, in the webhook's own words. */
+/** Converts a webhook's denial to an ApiError with the webhook's message and status code. */
 export function denial(hook: Pick<MutatingWebhook, "name">, verdict: WebhookResponse): ApiError {
   const { status } = verdict;
   const head = `admission webhook ${JSON.stringify(hook.name)} denied the request`;
   const why = text(status["message"]) || text(status["reason"]);
   const code = typeof status["code"] === "number" && status["code"] >= 400 ? status["code"] : 400;
-  const told: Status = {
+  const failure: Status = {
     kind: "Status",
     apiVersion: "v1",
     metadata: {},
@@ -129,10 +127,10 @@ export function denial(hook: Pick<MutatingWebhook, "name">, verdict: WebhookResp
     message: why === "" ? `${head} without explanation` : `${head}: ${why}`,
     code,
   };
-  if (text(status["reason"]) !== "") told.reason = text(status["reason"]);
+  if (text(status["reason"]) !== "") failure.reason = text(status["reason"]);
   const { details } = status;
-  if (isRecord(details)) told.details = details;
-  return new ApiError(told);
+  if (isRecord(details)) failure.details = details;
+  return new ApiError(failure);
 }
 
 /** Builds the error for a webhook with `failurePolicy: Fail` that could not be called. */
@@ -140,7 +138,7 @@ export function callFailure(hook: Pick<MutatingWebhook, "name">, error: CallErro
   return internal(new Error(`failed calling webhook ${JSON.stringify(hook.name)}: ${error.message}`));
 }
 
-/** As the object that a patch made, in the place of the one that the server holds. */
+/** Replaces the contents of `object` with those of `next`, in place. */
 export function replaceWith(object: KubeObject, next: KubeObject): void {
   const target = object as Json;
   for (const name of Object.keys(target)) delete target[name];

@@ -7,14 +7,14 @@ import type { Admission, AdmissionNeeds } from "../plugin.ts";
 
 /** The other versions under which a resource's objects are served. */
 export function equivalentsOf(needs: AdmissionNeeds, info: ResourceInfo): readonly ResourceInfo[] {
-  // Few resources have several versions: autoscalers, and what definitions bring.
+  // Only resources with several versions (HPAs and custom resources) have `convertTo`.
   if (needs.strategy(info).convertTo === undefined) return [];
   return needs.catalog.resources.filter((each) =>
     each !== info && each.group === info.group && each.resource === info.resource
   );
 }
 
-/** A write with its objects in the version that a webhook asked for. */
+/** Returns the write with its objects converted to the API version of `info`. */
 export async function shownAs(needs: AdmissionNeeds, it: Admission, info: ResourceInfo): Promise<Admission> {
   const convert = async (object: KubeObject | null) =>
     object === null ? null : await converted(needs.strategy(it.info), object, info);

@@ -5,26 +5,26 @@ import type { Admission } from "../plugin.ts";
 
 type Labels = Readonly<Record<string, string>>;
 type Rule = NonNullable<MutatingWebhook["rules"]>[number];
-/** The matching rules that webhooks and policies share. */
+/** The request-matching fields common to webhooks and policies. */
 export type Matcher = Pick<MutatingWebhook, "matchPolicy" | "namespaceSelector" | "objectSelector"> & {
   readonly rules?: readonly Rule[];
 };
 
-/** Configurations of admission itself: a broken one must stay repairable. */
+/** Returns whether the resource configures admission. Those are exempt so that a broken one can be repaired. */
 export function isExempt({ group, resource }: ResourceInfo): boolean {
   return group === "admissionregistration.k8s.io" &&
     /^(mutating|validating)(webhookconfigurations|admissionpolic)/.test(resource);
 }
 
-/** Whether it is to be asked about the write. @param labelsOf a namespace's labels */
+/** Returns whether the rules and selectors match the write. `labelsOf` returns a namespace's labels. */
 export function isMatched(matcher: Matcher, it: Admission, labelsOf: (namespace: string) => Labels): boolean {
   return (matcher.rules ?? []).some((rule) => ruleMatches(rule, it)) && namespaceMatches(matcher, it, labelsOf) &&
     objectMatches(matcher, it);
 }
 
 /**
- * Under which of a resource's versions a webhook is to be asked: the one of the request where a rule names it, else,
- * unless its rules are to be taken exactly, one that is equivalent. Null: it is not to be asked.
+ * Returns the resource version to send to a webhook: the request's if a rule matches it, otherwise an equivalent one
+ * unless `matchPolicy` is Exact. Returns null if the webhook does not match.
  */
 export function matchedAs(
   matcher: Matcher,
@@ -50,7 +50,7 @@ export function ruleMatches(rule: Rule, it: Admission): boolean {
     (rule.resources ?? []).some((each) => resourceMatches(each, info.resource, subresource));
 }
 
-/** `pods`, `pods/status`, `pods/*`, `*`, and with a star on either side of the slash. */
+/** Matches a pattern such as `pods` or `pods/status`. Either part may be the wildcard `*`. */
 function resourceMatches(pattern: string, resource: string, subresource: string): boolean {
   const [name, sub = ""] = pattern.split("/");
   return (name === "*" || name === resource) && (sub === "*" || sub === subresource);

@@ -11,7 +11,7 @@ export class Rounds {
     return this.#again;
   }
 
-  /** Begins the second round. @returns false: nothing has changed, there is none */
+  /** Starts the reinvocation round. Returns false if nothing changed, so the round is unnecessary. */
   again(): boolean {
     this.#again = true;
     return this.#changes > 0;
@@ -23,7 +23,7 @@ export class Rounds {
     return seen !== undefined && reinvocationPolicy === "IfNeeded" && seen !== this.#changes;
   }
 
-  /** One was asked. */
+  /** Records that a policy or webhook was invoked, and whether it changed the object. */
   note(key: string, changed: boolean): void {
     if (changed) this.#changes++;
     this.#changesAt.set(key, this.#changes);
