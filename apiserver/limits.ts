@@ -85,7 +85,7 @@ export const limits = {
   /** The total time and backoff for retrying a store call that finds no leader or gets no response. */
   storeRetryForMs: 10_000,
   storeRetry: { initialMs: 20, maxMs: 250 },
-  /** The maximum length of a label or field selector, and the maximum `limit`. */
+  /** The maximum length of a label or field selector. */
   selectorLength: 16 * 1024,
 
   /** The maximum number of existing pods checked against a namespace's new PodSecurity level. */

@@ -4,10 +4,7 @@ import { badRequest } from "../api/status.ts";
 import { ProtobufError } from "../base/protobuf.ts";
 import { decodeProtobuf } from "./protobuf/decode.ts";
 
-/**
- * A request's body as an object of `type`: JSON, YAML, msgpack, and the protobuf that Go clients send by default.
- * @throws ApiError 400, 415
- */
+/** Decodes a JSON, YAML, msgpack or protobuf request body as `type`. @throws ApiError 400, 415 */
 export function decodeRequest<T extends KubeObject>(
   body: Uint8Array,
   contentType: string,

@@ -13,7 +13,7 @@ export type ResourceVerb =
   | "delete"
   | "deletecollection";
 
-/** The target of a request, parsed from its method, path and query. No decision is taken here. */
+/** A request for a resource, as parsed from its method, path and query. */
 export interface ResourceRequest {
   readonly kind: "resource";
   readonly method: string;
@@ -21,17 +21,17 @@ export interface ResourceRequest {
   readonly query: URLSearchParams;
   readonly verb: ResourceVerb;
   readonly info: ResourceInfo;
-  /** "" for all namespaces and for what has none. */
+  /** Empty for all-namespaces requests and cluster-scoped resources. */
   readonly namespace: string;
   /** "" for collections. */
   readonly name: string;
   /** "" when none. */
   readonly subresource: string;
-  /** The part of the path after `/proxy`, as it was sent: "" or `/...`. It is "" for every other subresource. */
+  /** The raw path after `/proxy`, or "" for other subresources. */
   readonly tail: string;
 }
 
-/** Something of a group version that another server serves: only the path is known. */
+/** A request for a group version served by an extension apiserver, parsed from the path alone. */
 export interface RemoteRequest {
   readonly kind: "remote";
   readonly method: string;
@@ -53,26 +53,26 @@ export interface PlainRequest {
   readonly query: URLSearchParams;
 }
 
-/** A resource path that is not served, or a method that a served path does not take. */
+/** A request for a resource path that is not served, or with an unsupported method. */
 export interface UnservedRequest {
   readonly kind: "unserved";
   readonly method: string;
   readonly path: string;
   readonly query: URLSearchParams;
   readonly problem: "notFound" | "methodNotAllowed" | "badPath";
-  /** The target that the path would have. A user who may not access that does not learn whether it is served. */
+  /** The parsed target, authorized first so that unauthorized users cannot tell whether it is served. */
   readonly target?: Omit<RemoteRequest, "kind" | "method" | "path" | "query">;
 }
 
 export type RequestInfo = ResourceRequest | RemoteRequest | PlainRequest | UnservedRequest;
 
-/** The schedulers answer requests for this path. */
+/** The path of a pod's scheduling explanation, which the schedulers provide. */
 export const whyPath = /^\/apis\/sauropod\.dev\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/why$/;
 
-/** @param catalog what is served now */
+/** Classifies a request by its method and URL, given the currently served resources. */
 export function requestInfo(method: string, url: URL, catalog: Pick<Catalog, "find" | "remote">): RequestInfo {
   const common = { method, path: url.pathname, query: url.searchParams };
-  // The rest of the path belongs to the backend, which may read it as it likes.
+  // The path after `/proxy` is passed to the backend without parsing.
   const proxied = /^(\/api\/v1\/(?:namespaces\/[^/]+\/(?:pods|services)|nodes)\/[^/]+\/proxy)(\/.*)?$/.exec(
     url.pathname,
   );
@@ -96,7 +96,7 @@ export function requestInfo(method: string, url: URL, catalog: Pick<Catalog, "fi
     }
   );
   if (parts.some((part) => part.includes("/"))) return unserved("notFound");
-  // The older spelling of `?watch=true`.
+  // The `/watch/` path prefix is the legacy form of `?watch=true`.
   const watched = method === "GET" && rest[0] === "watch" ? resourceOf(catalog, group, version, rest.slice(1)) : null;
   if (watched?.subresource === "" && !isCreateOnly(watched.info)) {
     return { kind: "resource", ...common, ...watched, verb: "watch", tail };
@@ -115,7 +115,7 @@ export function requestInfo(method: string, url: URL, catalog: Pick<Catalog, "fi
 
 type Target = Pick<ResourceRequest, "info" | "namespace" | "name" | "subresource">;
 
-/** Decoded path segments; null when one could be read in two ways (traversal, NUL). */
+/** Percent-decodes path segments. Returns null for bad escapes, dot segments or NUL. */
 function decode(raw: readonly string[]): string[] | null {
   const parts: string[] = [];
   for (const segment of raw) {
@@ -188,7 +188,7 @@ function isNamespaceSubresource(rest: readonly string[]): boolean {
   return rest.length === 3 && (rest[2] === "status" || rest[2] === "finalize");
 }
 
-/** Methods that each sub-resource takes, besides those of the plain object. */
+/** The HTTP methods that each subresource allows. */
 const subresourceMethods: Readonly<Record<string, readonly string[]>> = {
   status: ["GET", "PUT", "PATCH"],
   approval: ["GET", "PUT", "PATCH"],
@@ -227,7 +227,7 @@ function verbOf(method: string, query: URLSearchParams, target: Target): Resourc
       return collection ? null : "patch";
     case "DELETE":
       if (!collection) return "delete";
-      // A script whose variable for the name is empty sends this.
+      // Refuse to delete all namespaces, which a script with an empty name variable would otherwise do.
       if (target.info.group === "" && target.info.resource === "namespaces") return null;
       return target.info.namespaced && target.namespace === "" ? null : "deletecollection";
     default:

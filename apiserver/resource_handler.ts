@@ -40,7 +40,7 @@ export type ResourceNeeds = Applying & Reading & LongRunning & {
   readonly pacers: WatchPacers;
 };
 
-/** Requests on objects and collections, and on the `status` and `finalize` sub-resources, which are views of the object. */
+/** Handles requests for objects, collections, and subresources of the same kind (such as `status`). */
 export async function handleResource(
   registry: ResourceNeeds,
   exchange: Exchange,
@@ -48,7 +48,7 @@ export async function handleResource(
 ): Promise<Response> {
   const strategy = registry.strategy(request.info);
   if (strategy.warning !== undefined) exchange.warnings.push(strategy.warning);
-  // A PUT first compares the name with its object's.
+  // For a PUT, a mismatch between the URL's and the body's name is reported first.
   const refusal = request.verb === "update" ? null : impossibleName(request.name);
   if (refusal !== null) throw refusal;
   switch (request.verb) {
@@ -76,7 +76,7 @@ export function agree(exchange: Exchange, options: { watch?: boolean; shapes?: b
   const { info } = exchange;
   const accept = exchange.request.headers.get("accept");
   const isBuiltIn = info.kind !== "resource" || hasProtobuf(info.info);
-  // Upstream's aggregator, not its router, answers for a group.
+  // Upstream serves /apis/GROUP from its aggregator, which skips this router check.
   if (isBuiltIn && !namesServedType(accept) && !/^\/apis\/[^/]+\/?$/.test(info.path)) {
     const streams = info.kind === "resource" && (info.verb === "list" || info.verb === "watch") ? streamTypes : [];
     const message = `406: Not Acceptable\n\nAvailable representations: ${[...acceptedTypes, ...streams].join(", ")}`;
@@ -94,7 +94,7 @@ export function agree(exchange: Exchange, options: { watch?: boolean; shapes?: b
 
 const streamTypes = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 
-/** How the response of a resource request is written. @throws ApiError 400, 406 */
+/** Returns the output options for a resource response. @throws ApiError 400, 406 */
 export function output(
   { clock }: Pick<Applying, "clock">,
   { info, url, request }: Exchange,
@@ -115,18 +115,18 @@ export function output(
       : `you requested PartialObjectMetadataList, but the requested object is not a list (${type})`;
     throw new ApiError(failure("NotAcceptable", message));
   }
-  // Sauropod's components of the previous release read the kind of an item; upstream says it of custom resources only.
+  // Upstream sets the kind only on custom resource items, but our previous release's clients need it on all.
   const typedItems = isList && (!hasProtobuf(resource) || /^sauropod-/.test(request.headers.get("user-agent") ?? ""));
   return { negotiated, include, printer, clock, typedItems };
 }
 
-/** dryRun and who asks. @throws ApiError 422 */
+/** Builds the WriteContext from the request's user and write options. @throws ApiError 422 */
 export function writeContext(exchange: Exchange): WriteContext {
   const { dryRun, manager } = writeOptions(exchange);
   return { user: exchange.user, dryRun, warnings: exchange.warnings, manager, ...annotating(exchange) };
 }
 
-/** Where admission leaves notes for the audit log; where two leave one under the same key, both are kept. */
+/** Returns admission's audit annotation callback. Distinct values for one key are joined with commas. */
 function annotating({ audit }: Exchange): Pick<WriteContext, "annotate"> {
   if (audit === undefined) return {};
   const { annotations } = audit;
@@ -144,7 +144,7 @@ export function fieldValidation(exchange: Exchange): FieldValidation {
   return writeOptions(exchange).fieldValidation;
 }
 
-/** The request's body as an object of the type that the path names. */
+/** Decodes the request body with the resource's codec. */
 function decodeBody(exchange: Exchange, { codec }: Strategy): KubeObject {
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const decoded = codec.decode(exchange.body, contentType, fieldValidation(exchange));
@@ -160,7 +160,7 @@ async function handleGet(registry: ResourceNeeds, exchange: Exchange, request: R
   }
   const version = request.query.get("resourceVersion") ?? "";
   if (version !== "") {
-    // Any revision of at least that one will do: the cache's.
+    // A resourceVersion means "not older than", so the cache can serve it once it has caught up.
     checkRevision(version);
     await cacheAt(registry.feed, Number(version));
   }
@@ -185,7 +185,7 @@ async function handleList(registry: ResourceNeeds, exchange: Exchange, request: 
   return respondList(request.info, page, output(registry, exchange, negotiated, strategy));
 }
 
-/** Namespaces are cluster-scoped although their own path names one. */
+/** Returns "" for cluster-scoped resources, including Namespaces, whose path does contain a namespace. */
 function namespaceOf(request: ResourceRequest): string {
   return request.info.namespaced ? request.namespace : "";
 }
@@ -228,7 +228,7 @@ function watchQuery(request: ResourceRequest): URLSearchParams {
   return query;
 }
 
-/** Spread out, so that the clients of a restarted server do not come back all at once. */
+/** Returns a jittered timeout, so that the clients of a restarted server do not all reconnect at once. */
 function defaultTimeoutSeconds(registry: ResourceNeeds): number {
   const base = (registry.config.timers.watchTimeoutMs ?? 1_800_000) / 1000;
   return base * (1 + registry.random.next());

@@ -11,7 +11,7 @@ export function respondBytes(code: number, contentType: string, body: Bytes): Re
   return new BytesResponse(body, { status: code, headers: headersOf(contentType, body.length) });
 }
 
-/** Only what may be worth compressing needs to say how long it is: for the rest the HTTP server counts. */
+/** Sets Content-Length only on bodies large enough to compress; the HTTP server adds it to the rest. */
 function headersOf(contentType: string, length: number): Record<string, string> {
   if (length <= limits.gzipBytes) return { "content-type": contentType };
   return { "content-type": contentType, "content-length": String(length) };
@@ -25,7 +25,7 @@ export function respondText(code: number, text: string): Response {
   return respondBytes(code, "text/plain; charset=utf-8", utf8(text));
 }
 
-/** @param encoding what the client reads best; msgpack clients read JSON here too */
+/** Responds with a Status in the given encoding. msgpack clients get JSON. */
 export function respondStatus(status: Status, encoding: Encoding = "json"): Response {
   const code = status.code ?? (status.status === "Success" ? 200 : 500);
   const response = encodedStatus(code, status, encoding);
@@ -48,8 +48,8 @@ function encodedStatus(code: number, status: Status, encoding: Encoding): Respon
 const statusType = "io.k8s.apimachinery.pkg.apis.meta.v1.Status";
 
 /**
- * An error's answer in the encoding that the client asked for: its Status, or for a bug a Status that tells nothing of
- * our insides. @param accept the request's Accept header
+ * Responds with an ApiError's Status, or with a generic 500 that hides the details of any other error.
+ * @param accept the request's Accept header
  */
 export function respondError(error: unknown, accept: string | null = null): Response {
   const encoding = negotiate(accept, { watch: false, shapes: false, pretty: false })?.encoding;
@@ -66,7 +66,7 @@ const internalStatus: Status = {
   code: 500,
 };
 
-/** Joined when small; a list of everything is never held twice. */
+/** Concatenates small bodies and streams large ones, so that a large list is never copied in memory. */
 export function respondParts(code: number, contentType: string, parts: readonly Uint8Array[]): Response {
   let length = 0;
   for (const part of parts) length += part.length;
@@ -74,7 +74,7 @@ export function respondParts(code: number, contentType: string, parts: readonly 
   return new PartsResponse(parts, limits.chunkBytes, { status: code, headers: headersOf(contentType, length) });
 }
 
-/** Go's own answer to a path that nothing serves. */
+/** Returns the plain 404 page of Go's net/http. */
 export function pageNotFound(): Response {
   const response = respondText(404, "404 page not found\n");
   response.headers.set("x-content-type-options", "nosniff");

@@ -3,10 +3,7 @@ import type { Store } from "../store/types.ts";
 import type { ApiServerConfig, ServerDeps } from "./config.ts";
 import { createApiServer } from "./server.ts";
 
-/**
- * An apiserver on its secure port. Serves as soon as it listens; /readyz says when it is of use, and `ready` resolves
- * then.
- */
+/** Starts an apiserver on its HTTPS port. It serves immediately; `ready` resolves when /readyz passes. */
 export async function startApiServer(
   config: ApiServerConfig,
   platform: Platform,

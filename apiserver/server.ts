@@ -57,10 +57,10 @@ import { handleSubresource, isViewOfObject } from "./subresources/handle.ts";
 import type { ResourceCache } from "./watchcache/resource_cache.ts";
 import { handleWhy } from "./why.ts";
 
-/** An apiserver without a socket. */
+/** The apiserver's request handler and lifecycle, without a network listener. */
 export interface ApiServer {
   handle(request: Request, context: RequestContext): Promise<Response>;
-  /** The watch cache is loaded and the cluster's own objects exist. */
+  /** Resolves when the watch cache is loaded and the bootstrap objects exist. */
   readonly ready: Promise<void>;
   stop(): Promise<void>;
 }
@@ -91,7 +91,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
   const bookmarks = startBookmarks(parts, () => [...caches, ...definitions.caches()]);
   const endpoints = new EndpointReconciler(parts);
   const ready = start(parts, { endpoints, definitions, aggregation, policies, flows }, state);
-  // A failure is reported by `ready`; whoever does not await it shall not die of it.
+  // Avoid an unhandled rejection if the caller does not await `ready`.
   ready.catch(() => {});
   return {
     handle: (request, context) => {
@@ -103,7 +103,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
         if (info.kind !== "unserved" || info.problem !== "notFound" || !url.pathname.startsWith("/apis/")) {
           return handler(exchange);
         }
-        // A client that has seen a CRD established on one server must find it served by every other.
+        // Catch up before returning 404, because another server may already have reported the CRD as established.
         return Promise.all([definitions.caughtUp(), aggregation.caughtUp()]).then(() =>
           handler(exchangeOf(request, context, parts))
         );
@@ -112,7 +112,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
     ready,
     stop: async () => {
       if (state.stopping) return;
-      // First nobody new is sent here, then watches end and what is under way is answered, then the server goes.
+      // Shutdown order: stop receiving new traffic, end watches, drain in-flight requests, then stop the rest.
       state.stopping = true;
       bookmarks.stop();
       await endpoints.stop();
@@ -151,7 +151,7 @@ function healthChecks({ feed }: Parts, state: State): PlainDeps["health"] {
   const etcd = () => feed.synced;
   return {
     healthz: { ping: always, log: always, etcd },
-    // Not the store: a new process would not find it either.
+    // Liveness excludes the store, because a restart would not fix a store outage.
     livez: { ping: always, log: always },
     readyz: { ping: always, log: always, etcd, "informer-sync": etcd, ...started, shutdown: () => !state.stopping },
   };
@@ -160,7 +160,7 @@ function healthChecks({ feed }: Parts, state: State): PlainDeps["health"] {
 interface State {
   ready: boolean;
   stopping: boolean;
-  /** The default roles exist. */
+  /** Whether the default roles have been reconciled. */
   roles: boolean;
 }
 
@@ -177,7 +177,7 @@ async function start(
 ): Promise<void> {
   await parts.feed.start();
   await Promise.all([
-    untilStored(parts, state, () => createBootstrapObjects(parts).then(() => publishAuthentication(parts))),
+    retryStartupStep(parts, state, () => createBootstrapObjects(parts).then(() => publishAuthentication(parts))),
     startRoles(parts, state),
     definitions.start(),
   ]);
@@ -189,13 +189,13 @@ async function start(
 }
 
 async function startRoles(parts: Parts, state: State): Promise<void> {
-  await untilStored(parts, state, () => reconcileRoles(parts));
+  await retryStartupStep(parts, state, () => reconcileRoles(parts));
   parts.authorizer.setLoaded();
   state.roles = true;
 }
 
-/** Repeats an idempotent step of the start while the store is slow or has no leader. A new process would fare no better. */
-async function untilStored({ log, timers }: Parts, state: State, step: () => Promise<void>): Promise<void> {
+/** Retries an idempotent startup step while the store is slow or leaderless, since a restart would not help. */
+async function retryStartupStep({ log, timers }: Parts, state: State, step: () => Promise<void>): Promise<void> {
   for (;;) {
     try {
       return await step();
@@ -211,24 +211,24 @@ function proxyNames({ config }: Parts): readonly string[] {
   return config.frontProxy?.allowedNames ?? defaultProxyNames;
 }
 
-/** Tokens for this API itself. */
+/** Returns a TokenReviewer that accepts only tokens for this API's audience. */
 function reviewer({ authenticateToken, tokens, log }: Parts): TokenReviewer {
   const audiences = [tokens.issuer];
   return async (token) => {
     try {
       return (await authenticateToken(token, audiences))?.user ?? null;
     } catch (error) {
-      // The client hears 401 and no more.
+      // Log the reason only; the client gets a plain 401.
       log.debug("A bearer token was refused", { error: errorMessage(error) });
       return null;
     }
   };
 }
 
-/** The order in which a request meets the filters, outermost first. */
+/** Returns the request filters, outermost first. */
 function filters(parts: Parts, deps: ServerDeps) {
   const auditing = parts.config.audit && { ...parts.config.audit, clock: deps.clock };
-  // Without a policy there is not even a filter.
+  // Without an audit policy, no audit filters are installed.
   const [strangers, audited] = auditing === undefined
     ? [[], []]
     : [[auditUnauthenticated(auditing)], [audit(auditing)]];
@@ -254,7 +254,7 @@ function filters(parts: Parts, deps: ServerDeps) {
   ];
 }
 
-/** A batch itself needs no right but to be someone: each request in it meets every filter. */
+/** Builds the batch handler. A batch needs only authentication; each inner request passes every filter. */
 function batchHandler(parts: Parts, deps: ServerDeps, handler: Handler): Handler {
   const outer = [
     addAuditId,
@@ -302,7 +302,7 @@ function route(own: Parts, deps: ServerDeps, plain: PlainDeps): Handler {
   };
 }
 
-/** The other server that a path belongs to. */
+/** Returns the remote group version that serves the request's path, if any. */
 function remoteOf(catalog: Catalog, { info }: Exchange): RemoteVersion | undefined {
   if (info.kind === "remote") return catalog.remote(info.group, info.version);
   const [, group, version] = /^(?:\/openapi\/v3)?\/apis\/([^/]+)\/([^/]+)\/?$/.exec(info.path) ?? [];
@@ -318,18 +318,18 @@ function exchangeOf(request: Request, context: RequestContext, parts: Parts): Ex
   return { request, context, url, info, auditId, user: anonymous, body: noBody, warnings: [] };
 }
 
-/** A client that has a name for its request already, an aggregator say, may keep it. */
+/** Returns the Audit-ID sent by the client (such as an aggregator), if it is valid. */
 function givenAuditId(request: Request): string | undefined {
   const given = request.headers.get("audit-id");
   return given !== null && given.length <= limits.auditIdLength && /^[\x21-\x7e]+$/.test(given) ? given : undefined;
 }
 
-/** Idle watches learn every now and then how far they have come, so that they need not begin anew elsewhere. */
+/** Periodically sends bookmarks, so that idle watches can resume from a recent revision without relisting. */
 function startBookmarks(parts: Parts, caches: () => readonly ResourceCache[]): { stop(): void } {
   const periodMs = parts.config.timers.bookmarkMs ?? 60_000;
   const sent: number[] = [];
   const send = () => {
-    // Watches have heard of a later revision than this, and resume there.
+    // Watchers have been sent a later bookmark, so events up to this revision can be dropped.
     const passed = sent.push(parts.feed.revision) > limits.ringPeriods ? sent.shift() ?? 0 : 0;
     for (const cache of caches()) {
       cache.bookmark(parts.feed.revision);

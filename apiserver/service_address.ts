@@ -23,8 +23,8 @@ export interface ServiceEndpoint {
 }
 
 /**
- * A ready endpoint of a Service's port. The server dials endpoints itself: it need not be on the network where ClusterIPs
- * mean something. Null: there is none.
+ * Picks a random ready endpoint of a Service port, or returns null. The apiserver dials endpoints directly because
+ * ClusterIPs may not be routable from it.
  */
 export function serviceAddress(
   lookup: ServiceLookup,

@@ -20,38 +20,38 @@ import {
 import { ApiError, expired, serviceUnavailable, timeout } from "../api/status.ts";
 import { limits } from "./limits.ts";
 
-/** Something that must change together with the object: an address taken or given back. */
+/** A write committed in the same transaction as the object, such as an IP allocation or release. */
 export interface SideWrite {
   readonly key: Uint8Array;
-  /** Null: delete. */
+  /** The new value, or null to delete the key. */
   readonly value: Uint8Array | null;
-  /** Only where the key does not exist yet. */
+  /** Whether the transaction requires that the key does not exist. */
   readonly mustBeAbsent: boolean;
 }
 
 export interface ConditionalWrite {
   readonly key: Uint8Array;
-  /** modRevision that the key must have; 0: it must not exist. */
+  /** The modRevision that the key must have, or 0 if it must not exist. */
   readonly expected: number;
-  /** Null: delete. */
+  /** The new value, or null to delete the key. */
   readonly value: Uint8Array | null;
   readonly lease?: LeaseId;
   readonly side?: readonly SideWrite[];
-  /** A key that must exist: the namespace of what is created. */
+  /** A key that must exist, such as the namespace of a new object. */
   readonly parent?: Uint8Array;
 }
 
 export type WriteOutcome =
   | { readonly kind: "written"; readonly revision: number }
-  /** The key was not as expected. `current` is what it holds, null for nothing. */
+  /** The key's revision did not match. `current` is its value, or null if it does not exist. */
   | { readonly kind: "conflict"; readonly current: KeyValue | null }
   | { readonly kind: "parentMissing" }
-  /** Indexes into `side` of the keys that were taken already. */
+  /** `taken` lists the indexes in `side` of the keys that already exist. */
   | { readonly kind: "sideTaken"; readonly taken: readonly number[] };
 
 type StoreCall = "get" | "list" | "create" | "update" | "delete" | "txn";
 
-/** After upstream's spans of its storage. One span is one call with its retries, not a whole read-modify-write. */
+/** Span names modeled on upstream's storage layer. A span covers one store call and its retries. */
 const spanNames: Readonly<Record<StoreCall, string>> = {
   get: "Get etcd3",
   list: "List etcd3",
@@ -71,20 +71,19 @@ const durationHelp = "Time to the store's answer in seconds, retries included.";
 const durationBuckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 /**
- * The store with its outages ridden out: a call is tried again until there is a leader and an answer. A write whose
- * answer was lost is sent again too: it is conditional, so it cannot happen twice, and when it turns out to have
- * happened the first time the key's history has our bytes.
+ * A store client that retries through leader elections and lost responses. Retrying a write is safe because it is
+ * conditional; if the first attempt did commit, that is detected from the key's history.
  */
 export class StoreAccess {
   readonly store: Store;
-  /** Whether what is stored under a key should be written anew although nothing changes: with another key, encrypted. */
+  /** Returns whether a value uses an outdated encryption key, so even a no-op update must rewrite it. */
   readonly isStale: (key: Uint8Array) => boolean;
   readonly #deps: AccessDeps;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #random: Random;
   readonly #stopping: AbortController;
-  /** The span of the request that makes these calls; null if there is no request, or it is not traced. */
+  /** The parent span for store calls, or null if they are not traced. */
   readonly #span: Span | null;
   /** The latency histogram of each operation. */
   readonly #seconds: Readonly<Record<StoreCall, Pick<Histogram, "observe">>> | null;
@@ -109,22 +108,22 @@ export class StoreAccess {
     };
   }
 
-  /** The same access for one request's calls, each of which is a span under `span`. */
+  /** Returns a view of this store whose calls are traced as children of `span`. */
   under(span: Span): StoreAccess {
     return new StoreAccess(this.store, this.#deps, { span, stopping: this.#stopping });
   }
 
-  /** Calls that wait for a leader fail now; no later one waits. */
+  /** Stops retrying, so that current and future calls fail instead of waiting for a leader. */
   stop(): void {
     this.#stopping.abort();
   }
 
   async range(request: RangeRequest): Promise<RangeResponse> {
     const call = request.rangeEnd === undefined ? "get" : "list";
-    return (await this.#persist(call, request.key, () => this.store.range(request))).answer;
+    return (await this.#callWithRetries(call, request.key, () => this.store.range(request))).answer;
   }
 
-  /** The present value of one key; null when there is none. Linearizable. */
+  /** Reads one key linearizably. Returns null if it does not exist. */
   async get(key: Uint8Array): Promise<KeyValue | null> {
     return (await this.range({ key })).kvs[0] ?? null;
   }
@@ -141,7 +140,7 @@ export class StoreAccess {
       success.push(operation(key, value));
       failure.push({ kind: "range", request: { key, keysOnly: true } });
     }
-    const { answer, uncertain } = await this.#persist(
+    const { answer, uncertain } = await this.#callWithRetries(
       write.value === null ? "delete" : write.expected === 0 ? "create" : "update",
       write.key,
       (trace) => this.store.txn({ compare, success, failure }, trace),
@@ -150,14 +149,14 @@ export class StoreAccess {
     return await this.#explain(write, answer, uncertain);
   }
 
-  /** Several conditional writes as one. A repeated attempt may find its own work done, and then fails its comparisons. */
+  /** Runs a transaction. If a lost attempt did commit, the retry reports failed comparisons. */
   async txn(request: TxnRequest): Promise<TxnResponse> {
-    return (await this.#persist("txn", null, (trace) => this.store.txn(request, trace))).answer;
+    return (await this.#callWithRetries("txn", null, (trace) => this.store.txn(request, trace))).answer;
   }
 
-  /** Grants a lease; the store may be without a leader for a while. */
+  /** Grants a lease, retrying while the store has no leader. */
   async leaseGrant(ttlSeconds: number): Promise<LeaseId> {
-    return (await this.#persist("create", null, () => this.store.leaseGrant(ttlSeconds))).answer.id;
+    return (await this.#callWithRetries("create", null, () => this.store.leaseGrant(ttlSeconds))).answer.id;
   }
 
   async #explain(write: ConditionalWrite, answer: TxnResponse, uncertain: boolean): Promise<WriteOutcome> {
@@ -177,8 +176,8 @@ export class StoreAccess {
   }
 
   /**
-   * When an unanswered attempt was carried out; null: it was not. It can only be the version that followed the expected
-   * one, and others may have written since. @throws ApiError 504 where the history does not tell
+   * Returns the revision at which an unacknowledged write committed, or null if it did not. Only the version directly
+   * after `expected` can be ours. @throws ApiError 504 if the history is inconclusive
    */
   async #ownRevision(
     { key, expected, value }: ConditionalWrite,
@@ -194,7 +193,7 @@ export class StoreAccess {
       });
     const ifOurs = (kv?: KeyValue) => kv !== undefined && equalBytes(kv.value, value) ? kv.modRevision : null;
     if (wasDeleted) throw timeout(unconfirmed);
-    // A creation that is compacted is not of a moment ago.
+    // If the key's first version is already compacted, it is too old to be our write.
     if (expected === 0) return ifOurs(current.version === 1 ? current : await at(current.createRevision));
     for (let later: KeyValue | undefined = current; later !== undefined;) {
       const earlier = await at(later.modRevision - 1);
@@ -204,8 +203,12 @@ export class StoreAccess {
     throw timeout(unconfirmed);
   }
 
-  /** `uncertain`: an earlier attempt was sent and never answered. */
-  async #persist<T extends StoreResponse>(kind: StoreCall, key: Uint8Array | null, call: Call<T>): Promise<Done<T>> {
+  /** Runs a store call with retries. `uncertain` in the result means that an attempt got no response. */
+  async #callWithRetries<T extends StoreResponse>(
+    kind: StoreCall,
+    key: Uint8Array | null,
+    call: Call<T>,
+  ): Promise<Done<T>> {
     const startedAt = this.#clock.monotonic();
     const done = this.#span === null
       ? await this.#attempts(call)
@@ -241,13 +244,13 @@ export class StoreAccess {
         return { answer: await call(), uncertain };
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
-        if (!isPassing(error)) throw statusOf(error);
+        if (!isTransient(error)) throw statusOf(error);
         if (error.code === "Unavailable") uncertain = true;
         if (this.#clock.monotonic() >= deadline || this.#stopping.signal.aborted) {
           throw uncertain ? timeout(unconfirmed, 1) : statusOf(error);
         }
       }
-      // An aborted pause ends early; the next attempt is the last one.
+      // Shutdown aborts the sleep, and the next attempt is then the last.
       const pauseMs = backoffMs(limits.storeRetry, retries) * (0.5 + this.#random.next() / 2);
       await this.#timers.sleep(pauseMs, this.#stopping.signal).catch(() => {});
     }
@@ -255,7 +258,7 @@ export class StoreAccess {
 }
 
 type StoreResponse = RangeResponse | TxnResponse | LeaseGrantResponse;
-/** @param trace of the span that the call is */
+/** @param trace the context of the call's span */
 type Call<T> = (trace?: TraceContext) => Promise<T>;
 interface Done<T> {
   readonly answer: T;
@@ -267,12 +270,12 @@ function operation(key: Uint8Array, value: Uint8Array | null, lease?: LeaseId): 
   return lease === undefined ? { kind: "put", key, value } : { kind: "put", key, value, lease };
 }
 
-function isPassing(error: StoreError): boolean {
+function isTransient(error: StoreError): boolean {
   return error.code === "NoLeader" || error.code === "NotLeader" || error.code === "Unavailable" ||
     error.code === "Overloaded";
 }
 
-/** The Status for a store failure that a client may see. `LeaseNotFound` stays: its caller grants anew. */
+/** Maps store errors to API errors. Others, such as `LeaseNotFound`, pass through for the caller to handle. */
 function statusOf(error: StoreError): Error {
   switch (error.code) {
     case "NoLeader":

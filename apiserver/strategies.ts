@@ -24,7 +24,7 @@ import type { Strategy } from "./registry/strategy.ts";
 import { storedResource } from "./watchcache/cached.ts";
 import { ResourceCache } from "./watchcache/resource_cache.ts";
 
-/** These kinds have rules that need a server: CEL, and the mandatory objects of flow control. */
+/** Wrappers for kinds whose validation needs server-side code: CEL and mandatory flow control objects. */
 const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clock) => Strategy> = new Map([
   [customResourceDefinitions, definitionStrategy],
   [flowSchemas, mandatoryFlowStrategy],
@@ -38,7 +38,7 @@ const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clo
   [resourceClaimTemplates, deviceSelectorStrategy],
 ]);
 
-/** A cache and a strategy for each kind. */
+/** Creates a watch cache and a strategy for each kind. */
 export function strategiesOf(
   kinds: readonly Kind[],
   { clock, config }: { readonly clock: Clock; readonly config: ServerConfig },

@@ -9,13 +9,13 @@ import type { DeleteOptions } from "./deletion.ts";
 
 const type = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
 
-/** DELETE's options: from the body when there is one, else from the query. @throws ApiError 400, 415, 422 */
+/** Parses DeleteOptions from the body, or from the query if there is no body. @throws ApiError 400, 415, 422 */
 export function deleteOptions(body: Uint8Array, contentType: string, query: URLSearchParams): DeleteOptions {
   const given: KubeObject = body.length > 0 ? fromBody(body, contentType) : fromQuery(query);
   return deleteOptionsOf(given, query.getAll("dryRun"));
 }
 
-/** @param dryRun the query's; what `given` says is added. @throws ApiError 400, 422 */
+/** Validates decoded DeleteOptions, merging in the query's `dryRun` values. @throws ApiError 400, 422 */
 export function deleteOptionsOf(given: unknown, dryRun: readonly string[]): DeleteOptions {
   const seconds = dig(given, "gracePeriodSeconds");
   const policy = dig(given, "propagationPolicy") ?? undefined;
@@ -41,7 +41,7 @@ export function deleteOptionsOf(given: unknown, dryRun: readonly string[]): Dele
   };
 }
 
-/** An empty one is a precondition too, which no object meets. */
+/** Reads one precondition. An empty string counts as set, and never matches. */
 function precondition(given: unknown, name: string): string | undefined {
   const value = dig(given, "preconditions", name);
   return typeof value === "string" ? value : undefined;
@@ -53,7 +53,7 @@ function fromBody(body: Uint8Array, contentType: string): KubeObject {
     object = decodeRequest<KubeObject>(body, contentType, type, { fieldValidation: "Ignore" }).object;
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== 400) throw error;
-    // Options are no object of a resource, which the decoder's message begins by naming.
+    // Strip the decoder's message prefix, which names a resource kind and does not apply to options.
     throw badRequest(error.message.replace(/^.*?: /, ""));
   }
   const kind = text(dig(object, "kind"));

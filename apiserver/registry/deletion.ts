@@ -3,20 +3,20 @@ import { formatTime } from "../../api/time.ts";
 import { dig, text, whole } from "../../api/json_value.ts";
 
 export interface DeleteOptions {
-  /** Undefined: the kind's default. */
+  /** If undefined, the kind's default applies. */
   readonly gracePeriodSeconds: number | undefined;
   readonly propagationPolicy: "Orphan" | "Background" | "Foreground" | undefined;
   readonly uid: string | undefined;
   readonly resourceVersion: string | undefined;
   readonly dryRun: boolean;
-  /** `orphanDependents: false`, for which upstream answers 202 while the object is still there. */
+  /** Set for `orphanDependents: false`, for which upstream returns 202 while the object still exists. */
   readonly cascades?: boolean;
 }
 
 const orphan = "orphan";
 const foreground = "foregroundDeletion";
 
-/** The finalizers that the propagation policy asks for, in place of those that an earlier delete asked for. */
+/** Returns the finalizers with those of the propagation policy replacing any from an earlier delete. */
 function deletionFinalizers(existing: readonly string[], policy: DeleteOptions["propagationPolicy"]): string[] {
   if (policy === undefined) return [...existing];
   const others = existing.filter((it) => it !== orphan && it !== foreground);
@@ -26,8 +26,8 @@ function deletionFinalizers(existing: readonly string[], policy: DeleteOptions["
 }
 
 /**
- * Decides the propagation policy for a kind that orphans its dependents by default. The client's option counts first,
- * and then that of an earlier DELETE.
+ * Chooses the propagation policy for a kind that orphans by default. The client's option takes precedence, followed by
+ * a finalizer from an earlier DELETE.
  * @see kubernetes apiserver pkg/registry/generic/registry/store.go shouldOrphanDependents
  */
 export function orphaningPolicy(object: KubeObject, { propagationPolicy }: DeleteOptions) {
@@ -36,7 +36,7 @@ export function orphaningPolicy(object: KubeObject, { propagationPolicy }: Delet
 }
 
 /**
- * How long the kubelet gets for a pod: 0 when there is no kubelet to wait for. `grace` undefined: the pod's own choice.
+ * Returns the grace period: `grace` or else the pod's own, but 0 for an unscheduled or finished pod.
  * @see kubernetes pkg/registry/core/pod/strategy.go CheckGracefulDelete
  */
 export function podGraceSeconds(pod: KubeObject, grace: number | undefined): number {
@@ -53,15 +53,15 @@ export function podGraceSeconds(pod: KubeObject, grace: number | undefined): num
 export type DeletionStep =
   /** Remove the key. */
   | { readonly kind: "remove" }
-  /** Write the object with its deletion marked. */
+  /** Write the object with its deletionTimestamp set. */
   | { readonly kind: "mark"; readonly object: KubeObject }
   /** It is already being deleted, and this request changes nothing. */
   | { readonly kind: "pending" };
 
 /**
- * Decides the effect of a DELETE on the object as it is now. The object is not changed; `mark` carries a new one.
- * @param graceSeconds of the kind: 0 for all but pods
- * @param now wall clock, ms
+ * Decides the effect of a DELETE without modifying the object.
+ * @param graceSeconds the grace period, which is 0 for all kinds but pods
+ * @param now wall-clock time in ms
  */
 export function deletionStep(
   object: KubeObject,
@@ -71,18 +71,18 @@ export function deletionStep(
 ): DeletionStep {
   const meta: ObjectMeta = { ...object.metadata };
   const finalizers = deletionFinalizers(meta.finalizers ?? [], options.propagationPolicy);
-  if (meta.deletionTimestamp !== undefined) return againStep(object, meta, finalizers, options, graceSeconds);
+  if (meta.deletionTimestamp !== undefined) return repeatedDeleteStep(object, meta, finalizers, options, graceSeconds);
   if (graceSeconds === 0 && finalizers.length === 0) return { kind: "remove" };
   meta.deletionTimestamp = formatTime(now + graceSeconds * 1000);
   meta.deletionGracePeriodSeconds = graceSeconds;
-  // Deletion is a change of what is wanted.
+  // Deletion changes the desired state, so it increments the generation.
   if (meta.generation !== undefined && meta.generation > 0) meta.generation += 1;
   setFinalizers(meta, finalizers);
   return { kind: "mark", object: { ...object, metadata: meta } };
 }
 
-/** A delete of what is already being deleted: may only shorten the grace period. */
-function againStep(
+/** Handles a DELETE of a terminating object, which can shorten the grace period or change finalizers. */
+function repeatedDeleteStep(
   object: KubeObject,
   meta: ObjectMeta,
   finalizers: readonly string[],
@@ -110,7 +110,7 @@ function setFinalizers(meta: ObjectMeta, finalizers: readonly string[]): void {
   else delete meta.finalizers;
 }
 
-/** Whether an update leaves nothing to wait for: the last finalizer has gone and the grace period is over. */
+/** Returns whether a terminating object can be removed: it has no finalizers and no grace period. */
 export function isFinished(object: KubeObject): boolean {
   const meta = object.metadata ?? {};
   if (meta.deletionTimestamp === undefined || (meta.finalizers?.length ?? 0) > 0) return false;

@@ -3,13 +3,13 @@ import type { LeaseId } from "../../store/types.ts";
 import type { StoreAccess } from "../store_access.ts";
 
 const defaultTtlMs = 3_600_000;
-/** One store lease serves the Events of a minute, or a thousand of them: few leases, and none far too long. */
+/** Events share a lease for up to a minute or 1,000 Events, which bounds lease count and late expiry. */
 const reuseMs = 60_000;
 const reuseCount = 1000;
-/** With a short time to live, a lease is reused for this share of it. */
+/** For a short TTL, a lease is reused for only this fraction of it. */
 const reuseShare = 0.05;
 
-/** Store leases for Events, shared as kube-apiserver shares them: expiry is some seconds late, never early. */
+/** Shares store leases among Events, as kube-apiserver does. An Event may expire late, but never early. */
 export class EventLeases {
   readonly #store: StoreAccess;
   readonly #clock: Clock;
@@ -33,14 +33,14 @@ export class EventLeases {
       this.#used = 0;
       const granted = this.#store.leaseGrant(Math.ceil((this.#ttlMs + this.#reuseMs) / 1000));
       this.#current = granted;
-      // A failed grant is not kept for the next Event.
+      // Do not cache a failed grant.
       granted.catch(() => this.forget(granted));
     }
     this.#used++;
     return this.#current;
   }
 
-  /** After LeaseNotFound: the next Event gets a new one. */
+  /** Drops the current lease, e.g. after LeaseNotFound, so that the next Event gets a new one. */
   forget(granted?: Promise<LeaseId>): void {
     if (granted === undefined || this.#current === granted) this.#current = null;
   }

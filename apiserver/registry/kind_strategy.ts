@@ -23,7 +23,11 @@ function typedCodec({ group, version, kind, type }: ResourceInfo): ObjectCodec {
   };
 }
 
-/** @param versions all kinds of the same resource, this one among them @param context of now */
+/**
+ * Builds the strategy of a built-in kind.
+ * @param versions all versions of the resource, including this one
+ * @param context returns the current rule context
+ */
 export function kindStrategy(
   { info, rules, ...kind }: Kind,
   { cache, versions, context, isServed }: {
@@ -35,13 +39,13 @@ export function kindStrategy(
 ): Strategy {
   const { prepareForApproval, validateApproval } = rules;
   const statusType = typeAt(info.type, "status")?.name;
-  /** The kind's own rules come first: they overlap with those by type. */
+  /** Runs the kind's validation, and the overlapping type-based validation only if that passes. */
   function orByType(validate: () => FieldError[], object: KubeObject, part: "status" | "rest"): FieldError[] {
     try {
       const own = validate();
       return own.length > 0 ? own : validateByType(info.type, object, part);
     } catch (error) {
-      // The rules spread their lists into calls, which overflows the stack at about 100,000 errors.
+      // Rules spread error lists into call arguments, which overflows the stack at about 100,000 errors.
       if (error instanceof RangeError && /call stack/.test(error.message)) {
         return [invalidBare(part === "status" ? "status" : "spec", "has too many errors to list")];
       }
@@ -52,7 +56,7 @@ export function kindStrategy(
     normalizeZeros(object, info.type);
     rules.setDefaults(object);
   }
-  /** Preparing resets the status, which is then Go's zero value. */
+  /** Fills in Go's zero values for the status, which the prepare step has reset. */
   function normalizeStatus(object: KubeObject): void {
     if (statusType !== undefined) normalizeZeros(fieldsOf(object)["status"] ??= {}, statusType);
   }

@@ -20,8 +20,8 @@ export interface Page {
 }
 
 /**
- * A list at the revision that the options ask for: from the cache whenever the cache has that state, else from the
- * store's history. @see COMPATIBILITY in docs: resourceVersion semantics of KEP-2340 and api-concepts
+ * Lists objects at the requested revision, from the cache if it has that state, or else from the store's history. @see
+ * COMPATIBILITY in docs: resourceVersion semantics of KEP-2340 and api-concepts
  */
 export async function list(
   deps: Reading,
@@ -37,7 +37,7 @@ export async function list(
     const page = await listCached(deps, scope, options);
     return { ...page, objects: await convertedAll(resource, page.objects) };
   }
-  // Selectors judge what is served: everything is converted first, and the answer is not cut.
+  // Selectors apply to the served version, so convert all objects first and do not paginate.
   const page = await listCached(deps, { ...scope, selection: everything }, { ...options, limit: 0 });
   const objects = (await convertedAll(resource, page.objects)).filter((object) => selection.matches(object));
   return { ...page, objects };
@@ -55,7 +55,7 @@ async function listCached(deps: Reading, scope: Scope, options: ListOptions): Pr
   const { resourceVersion, resourceVersionMatch: match } = options;
   if (resourceVersion === "0") {
     await cacheAt(deps.feed, 0);
-    // Upstream's cache does not cut such lists.
+    // Upstream's watch cache ignores `limit` for resourceVersion=0.
     return await latest(deps, scope, { ...options, limit: 0 });
   }
   if (resourceVersion === "") {
@@ -95,32 +95,32 @@ async function nextPage(deps: Reading, scope: Scope, options: ListOptions): Prom
 }
 
 /**
- * A token is good for as long as the store keeps its revision, also where the cache could still answer: which server is
- * asked, and what changed meanwhile, makes no difference. What comes out of the history says so itself. Linearizable: a
- * member that is asked for itself may not have come to that revision yet. @throws ApiError Expired
+ * Checks that a continue token's revision is not compacted, even if the cache could serve it, so that all servers
+ * agree. The read is linearizable, since a lagging member may not have the revision yet.
+ * @throws ApiError Expired
  */
 async function checkHistory(store: StoreAccess, revision: number): Promise<void> {
   await store.range({ key: utf8("/registry/health"), countOnly: true, revision });
 }
 
-interface Cut {
+interface PageBounds {
   readonly revision: number;
   readonly limit: number;
-  /** "" or the first key below the resource's prefix. */
+  /** The page's first key relative to the resource prefix, or "" for the first page. */
   readonly start: string;
 }
 
-/** Nothing of this resource has changed since: the cache's state is the state of that revision. */
+/** Returns whether the cache's current contents equal the resource's state at `revision`. */
 function isUnchangedSince(feed: StoreFeed, cache: ResourceCache, revision: number): boolean {
   return !cache.isDetached && cache.changedAt <= revision && revision <= feed.revision;
 }
 
-async function atRevision(deps: Reading, scope: Scope, cut: Cut): Promise<Page> {
+async function atRevision(deps: Reading, scope: Scope, cut: PageBounds): Promise<Page> {
   if (isUnchangedSince(deps.feed, scope.cache, cut.revision)) return cutPage(scope, cut);
   return await fromHistory(deps.store, scope, cut);
 }
 
-/** The request's CRD may have changed while it waited, and the new cache is not the request's. */
+/** Lists the latest state. Reads from the store if a CRD change detached the cache during the request. */
 function latest({ feed, store }: Reading, scope: Scope, options: ListOptions): Page | Promise<Page> {
   if (!scope.cache.isDetached) return fromCache(feed, scope, options);
   return fromHistory(store, scope, { revision: feed.revision, limit: options.limit, start: "" });
@@ -138,8 +138,8 @@ function fromCache(feed: StoreFeed, scope: Scope, options: ListOptions): Page {
   return cutPage(scope, { revision, limit: options.limit, start: "" });
 }
 
-/** Looks no further than one object beyond the page: all pages together cost what one whole list does. */
-function cutPage({ cache, namespace, selection }: Scope, { revision, limit, start }: Cut): Page {
+/** Returns one page from the cache, scanning at most one match past it, so total cost stays linear. */
+function cutPage({ cache, namespace, selection }: Scope, { revision, limit, start }: PageBounds): Page {
   cache.requireReadable(namespace, selection.name);
   const from = cache.resource.prefix + start;
   const objects = cache.list(namespace, from, limit > 0 ? limit + 1 : Infinity, selection.matches);
@@ -154,8 +154,8 @@ function tokenAfter(cache: ResourceCache, last: CachedObject | undefined, revisi
   return encodeContinue({ revision, start: `${last.key.slice(cache.resource.prefix.length)}\0` });
 }
 
-/** Reads the store at an old revision, page by page, until enough objects are selected. */
-async function fromHistory(store: StoreAccess, { cache, namespace, selection }: Scope, cut: Cut): Promise<Page> {
+/** Reads the store at an old revision, page by page, until enough objects match. */
+async function fromHistory(store: StoreAccess, { cache, namespace, selection }: Scope, cut: PageBounds): Promise<Page> {
   const { prefix } = cache.resource;
   const whole = utf8(namespace === "" ? prefix : `${prefix}${namespace}/`);
   const rangeEnd = prefixEnd(whole);
@@ -182,7 +182,7 @@ async function fromHistory(store: StoreAccess, { cache, namespace, selection }: 
   }
 }
 
-/** 410 with a token that goes on where the client was, at the present revision. */
+/** Builds a 410 error with a token that continues from the same key at the current revision. */
 function continueExpired(start: string): ApiError {
   const message =
     "The provided continue parameter is too old to display a consistent list result. You can start a new list " +
@@ -193,7 +193,7 @@ function continueExpired(start: string): ApiError {
   return new ApiError(Object.assign(status, { metadata: { continue: encodeContinue({ revision: -1, start }) } }));
 }
 
-/** 410 for a revision whose history is gone. */
+/** Builds the 410 error for a compacted revision. */
 export function tooOld(requested: number, oldest: number): ApiError {
   return expired(`too old resource version: ${requested} (${oldest})`);
 }

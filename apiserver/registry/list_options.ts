@@ -11,13 +11,13 @@ import { integerParameter, isTrue, unsignedProblem } from "../query.ts";
 export interface ListOptions {
   readonly resourceVersion: string;
   readonly resourceVersionMatch: "" | "Exact" | "NotOlderThan";
-  /** 0: none. */
+  /** 0 means no limit. */
   readonly limit: number;
   readonly continueToken: string;
-  /** 0: the server chooses. */
+  /** 0 selects the server's default. */
   readonly timeoutSeconds: number;
   readonly allowWatchBookmarks: boolean;
-  /** Undefined: not said. */
+  /** Undefined if the parameter is absent. */
   readonly sendInitialEvents: boolean | undefined;
 }
 
@@ -46,10 +46,7 @@ export function listOptions(query: URLSearchParams, watch: boolean): ListOptions
   return { ...options, resourceVersionMatch: match as ListOptions["resourceVersionMatch"] };
 }
 
-/**
- * Checks the resourceVersion of a GET or a watch.
- * @throws ApiError 500, without details: what upstream makes of its storage's error
- */
+/** Validates the resourceVersion of a GET or watch. @throws ApiError 500 without details, as upstream does */
 export function checkRevision(resourceVersion: string): void {
   const problem = revisionProblem(resourceVersion);
   if (problem !== null) throw plainFailure(problem);
@@ -60,7 +57,7 @@ function revisionProblem(text: string): string | null {
   return detail === null ? null : fieldErrorText(invalidField("resourceVersion", text, detail));
 }
 
-/** 0 for absent and negative; beyond the bound a number is as good as any other, and a timer would overflow. */
+/** Parses an integer parameter, defaulting to 0. It is clamped so that a timeout cannot overflow a timer. */
 function wholeNumber(query: URLSearchParams, name: string): number {
   return Math.min(Math.max(0, integerParameter(query, name) ?? 0), 2_000_000);
 }
@@ -104,7 +101,7 @@ function watchProblems(match: string, options: Omit<ListOptions, "resourceVersio
   if (match !== "" && match !== "NotOlderThan") {
     problems.push(notSupported(matchField, match, ["NotOlderThan"]));
   }
-  // Upstream takes a watch from the present state for one that asks for initial events and NotOlderThan.
+  // For a watch from the current state, upstream implies sendInitialEvents and NotOlderThan.
   const isImplied = send === undefined && (resourceVersion === "" || resourceVersion === "0");
   if (continueToken !== "" && (match !== "" || isImplied)) {
     problems.push(forbidden(matchField, "resourceVersionMatch is forbidden when continue is provided"));

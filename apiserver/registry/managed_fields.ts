@@ -41,8 +41,8 @@ export function writerOf(
 }
 
 /**
- * Notes in metadata.managedFields who set which field of a new object. Before admission, as upstream does: what plugins
- * add belongs to no one. @param given managedFields of the request's body
+ * Records the field owners of a new object. As upstream, this runs before admission, so fields added by plug-ins have
+ * no owner. @param given the managedFields in the request body
  */
 export function trackCreate(
   registry: { readonly clock: Clock },
@@ -55,7 +55,7 @@ export function trackCreate(
   const writer = writerOf(registry, context, strategy, "");
   const type = applyTypeFor(strategy);
   const before = decodeManagers(given) ?? [];
-  // A status with a sub-resource of its own is not its creator's.
+  // The creator does not own the status if the kind has a status subresource.
   const whole = trackable(strategy, object);
   const { status: _status, ...rest } = whole;
   const owned = strategy.info.subresources.includes("status") ? rest : whole;
@@ -65,17 +65,17 @@ export function trackCreate(
   if (managedFields.length > 0) object.metadata = { ...object.metadata, managedFields };
 }
 
-/** As Go writes it, without what no one can own. */
+/** Returns the object with the nulls that Go would serialize, minus the field that cannot be owned. */
 function trackable({ info, unowned }: Tracked, object: KubeObject): Json {
   const whole: Json = withNulls(object as Json, info.type);
   return unowned === undefined ? whole : { ...whole, [unowned]: undefined };
 }
 
-/** A memo of a pure function of the generated schemas. */
+/** Caches the results of `blankOf`. */
 const blanks = new Map<string, Json>();
 const customBlank: Json = { metadata: {} };
 
-/** Go's zero value of a kind. What a new object has in common with it has no owner. */
+/** Returns Go's zero value of a kind. Fields of a new object that match it get no owner. */
 function blankOf(type: string): Json {
   if (findSchema(type) === undefined) return customBlank;
   let blank = blanks.get(type);
@@ -87,8 +87,8 @@ function blankOf(type: string): Json {
 }
 
 /**
- * The same for a changed object. A client may hand in managedFields of its own; what it leaves out or garbles stays as
- * it was. Objects that have none are not tracked until someone applies. @param object changed in place
+ * Updates `object`'s managedFields in place for an update. Valid entries from the client replace the stored ones. An
+ * object without managedFields stays untracked until its first apply.
  */
 export function trackChange(
   registry: { readonly clock: Clock },

@@ -26,7 +26,7 @@ export interface OutputOptions {
   readonly include: IncludeObject;
   readonly printer: Printer;
   readonly clock: Clock;
-  /** Whether the items of a list say their kind and apiVersion. */
+  /** Whether list items include their kind and apiVersion. */
   readonly typedItems: boolean;
 }
 
@@ -41,7 +41,7 @@ function tableOptions(options: OutputOptions): TableOptions {
 
 const managedFieldsPath = ["metadata", "managedFields"];
 
-/** Returns the parts of an object's JSON that the client wants. */
+/** Returns the object's JSON as byte slices, without managedFields if the client asked to drop them. */
 function wantedParts(bytes: Bytes, { unmanaged }: Negotiated): Bytes[] {
   return unmanaged === true ? partsWithout(bytes, managedFieldsPath) : [bytes];
 }
@@ -51,7 +51,7 @@ function wanted(bytes: Bytes, negotiated: Negotiated): Bytes {
   return parts.length === 1 ? bytes : brief.concat(parts);
 }
 
-/** JSON and YAML show the nulls that Go writes; the binary encodings have no use for them. */
+/** Returns an object parser that adds Go's explicit nulls for JSON and YAML, but not for binary encodings. */
 function reader(info: ResourceInfo, negotiated: Negotiated): (object: Pick<CachedObject, "bytes">) => Json {
   const { encoding, shape } = negotiated;
   const hasNulls = shape === "object" && (encoding === "json" || encoding === "yaml");
@@ -61,7 +61,7 @@ function reader(info: ResourceInfo, negotiated: Negotiated): (object: Pick<Cache
   };
 }
 
-/** One object's answer. Its bytes go out as they are when JSON was asked for. */
+/** Builds the response for one object. Plain JSON is sent without re-encoding. */
 export function respondObject(code: number, info: ResourceInfo, whole: Bytes, options: OutputOptions): Response {
   const { negotiated } = options;
   const bytes = wanted(whole, negotiated);
@@ -84,7 +84,7 @@ export function respondObject(code: number, info: ResourceInfo, whole: Bytes, op
   }
 }
 
-/** Any value in the encoding that was agreed on. */
+/** Responds with `value` in the negotiated encoding. */
 export function respondValue(code: number, value: unknown, negotiated: Negotiated): Response {
   return respondBytes(code, negotiated.contentType, encodeValue(value, negotiated));
 }
@@ -102,7 +102,7 @@ function encodeValue(value: unknown, negotiated: Negotiated): Bytes {
   }
 }
 
-/** Any object of a kind that the tables know. */
+/** Encodes an object of any built-in kind as protobuf. */
 function protobufOf(value: unknown): Bytes {
   const object = record(value);
   const kind = text(object["kind"]);
@@ -115,14 +115,14 @@ function protobufOf(value: unknown): Bytes {
 
 const objectMeta = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 
-/** PartialObjectMetadata: metadata = 1. */
+/** Encodes a PartialObjectMetadata message, whose field 1 is the metadata. */
 function partialMessage(object: Json): Bytes {
   const writer = new BackwardWriter();
   writer.bytesField(1, encodeRaw(record(object["metadata"]), objectMeta));
   return writer.finish();
 }
 
-/** A list's answer: the objects' own bytes, one after another. */
+/** Builds a list response. For plain JSON, the cached bytes of the objects are concatenated. */
 export function respondList(info: ResourceInfo, page: Page, options: OutputOptions): Response {
   const { negotiated } = options;
   const read = reader(info, negotiated);
@@ -178,7 +178,7 @@ function typeLength(info: ResourceInfo): number {
 const openers = [utf8("{"), utf8(",{")] as const;
 const listEnd = utf8("]}\n");
 
-/** @param skipped bytes at the start of each object */
+/** @param skipped the number of leading bytes (kind and apiVersion) to omit from each object */
 function jsonList(head: Json, objects: readonly CachedObject[], negotiated: Negotiated, skipped: number): Bytes[] {
   const parts: Bytes[] = [utf8(`${JSON.stringify(head).slice(0, -1)},"items":[`)];
   for (const [index, object] of objects.entries()) {
@@ -189,7 +189,7 @@ function jsonList(head: Json, objects: readonly CachedObject[], negotiated: Nego
   return parts;
 }
 
-/** How a watch's changes are written: shared frames for plain JSON and msgpack, a frame for each client for the rest. */
+/** Returns a watch's event encoder. Frames of full objects are shared between watchers; others are not. */
 export function watchFormat(info: ResourceInfo, options: OutputOptions): WatchFormat {
   const { negotiated } = options;
   const read = reader(info, negotiated);
@@ -248,7 +248,7 @@ type FrameType = ChangeType | "BOOKMARK" | "ERROR";
 
 const frameOf: Readonly<Record<Encoding, (type: FrameType, object: unknown) => Bytes>> = {
   json: jsonLine,
-  // Never agreed on for a watch.
+  // Unreachable: YAML is never negotiated for a watch.
   yaml: jsonLine,
   msgpack: msgpackFrame,
   protobuf: (type, object) => watchFrame(type, protobufOf(object)),

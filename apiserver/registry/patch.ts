@@ -27,11 +27,11 @@ export interface PatchRequest {
   readonly body: Uint8Array;
   readonly contentType: string;
   readonly fieldValidation: FieldValidation;
-  /** Gets what is to be warned of. */
+  /** Collects warnings for the response. */
   readonly warnings: string[];
 }
 
-/** From the present value to the wanted one. */
+/** Applies a patch to the current object and returns the result. */
 export type Patcher = (current: KubeObject) => KubeObject;
 
 /** A 415 response lists these patch types. */
@@ -45,18 +45,18 @@ export const patchTypes = [
 /** Custom resources take these patch types, since a strategic merge needs a built-in type. */
 const customPatchTypes = patchTypes.filter((type) => type !== "application/strategic-merge-patch+json");
 
-/** @param type full type name @throws ApiError 415 */
+/** Returns the patch media type if `type` (a full type name) supports it. @throws ApiError 415 */
 export function patchTypeOf(contentType: string, type: string): typeof patchTypes[number] {
   const media = contentType.split(";")[0]?.trim();
   const isBuiltIn = findSchema(type) !== undefined;
   const found = (isBuiltIn ? patchTypes : customPatchTypes).find((each) => each === media);
   if (found !== undefined) return found;
-  // Upstream's router answers for built-in kinds.
+  // For built-in kinds, upstream's router rejects the request with this generic message.
   if (isBuiltIn) throw new ApiError(failure("UnsupportedMediaType", "415: Unsupported Media Type", {}));
   throw unsupportedMediaType(customPatchTypes);
 }
 
-/** The patch, and what strict decoding has against its text. @throws ApiError 400 */
+/** Parses a patch, and collects its duplicate and unknown fields for strict decoding. @throws ApiError 400 */
 function parsePatch(body: Uint8Array, media: string): { readonly patch: unknown; readonly strictErrors: string[] } {
   try {
     const { value: patch, duplicates } = parseJson(fromUtf8(body));
@@ -85,8 +85,9 @@ function patched(current: KubeObject, patch: unknown, media: string, type: strin
 }
 
 /**
- * For a patch of any kind but apply (apply.ts). It is read when there is an object to patch: 404 comes first.
- * @param type full type name, for strategic merges @throws ApiError 415, and from the patcher 400, 413, 422, 500
+ * Returns a Patcher for any patch type but apply. Parsing is deferred so that a 404 takes precedence.
+ * @param type the full type name, for strategic merges
+ * @throws ApiError 415; the Patcher throws 400, 413, 422 or 500
  */
 export function readPatch(request: PatchRequest, type: string, codec: Pick<ObjectCodec, "decodeValue">): Patcher {
   const media = patchTypeOf(request.contentType, type);
@@ -112,7 +113,7 @@ export function readPatch(request: PatchRequest, type: string, codec: Pick<Objec
   };
 }
 
-/** PATCH: applied to the newest state, again after each conflict. */
+/** Applies a patch to the latest object, retrying on conflicts. */
 export async function patch(
   registry: Writing,
   context: WriteContext,

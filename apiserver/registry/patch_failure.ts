@@ -3,19 +3,17 @@ import { invalid as invalidField } from "../../api/field_errors.ts";
 import { ApiError, invalid } from "../../api/status.ts";
 import { goValue } from "../../api/go_text.ts";
 
-/** The patch and its target, as an error message needs them. */
+/** The inputs for a patch error message. */
 export interface Patched {
   readonly strategic: boolean;
-  /** The patch itself. */
   readonly patch: unknown;
-  /** The object that came out. */
+  /** The patched object. */
   readonly result: unknown;
 }
 
 /**
- * A patch whose outcome does not fit the type is 422 about the field `patch`, not the 400 that a body gets: kubectl shows
- * the difference. A strategic merge names the patch, the others the whole outcome; each words what does not fit as the
- * converter that upstream uses there.
+ * Converts a 400 from decoding a patched object into upstream's 422 on the field `patch`, which kubectl prints
+ * differently. The error quotes the patch for a strategic merge, and otherwise the whole result.
  * @see kubernetes staging/src/k8s.io/apiserver/pkg/endpoints/handlers/patch.go
  */
 export function patchDecodeFailure(error: unknown, { strategic, patch, result }: Patched): unknown {
@@ -35,7 +33,7 @@ const goKinds: Readonly<Record<string, string>> = {
   array: "slice",
 };
 
-/** Go's unstructured converter says in other words than its JSON decoder what does not fit. */
+/** Rewords a JSON decoder type error as Go's unstructured converter reports it. */
 function converterText(why: string): string {
   const match = mismatch.exec(why);
   if (match === null) return why;
@@ -44,7 +42,7 @@ function converterText(why: string): string {
   if (type.startsWith("map[")) return `cannot restore map from ${kind}`;
   if (type.startsWith("[]")) return `cannot restore slice from ${kind}`;
   if (type.includes(".")) return `cannot restore struct from: ${kind}`;
-  // Go can turn an integer into a string, of one character, so that this pair fails later than the others.
+  // Go can convert an integer to a one-character string, so this case fails later with another message.
   if (kind === "int64" && type === "string") return "cannot convert int64 to string";
   return `unrecognized type: ${type}`;
 }

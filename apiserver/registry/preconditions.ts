@@ -1,4 +1,4 @@
-/** Whether a write is about the object, and the version of it, that is there. */
+/** The UID and resourceVersion that the stored object must have for a write to proceed. */
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import { quote } from "../../api/go_text.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -18,7 +18,7 @@ interface Mismatch {
   readonly actual: string;
 }
 
-/** The first that `object` does not meet. */
+/** Returns the first precondition that `object` does not meet. */
 export function unmet(wanted: Preconditions, object: KubeObject): Mismatch | undefined {
   const { uid = "", resourceVersion = "" } = object.metadata ?? {};
   if (wanted.uid !== undefined && wanted.uid !== uid) return { field: "UID", wanted: wanted.uid, actual: uid };
@@ -30,10 +30,7 @@ export function mismatchText({ field, wanted, actual }: Mismatch): string {
   return `Precondition failed: ${field} in precondition: ${wanted}, ${field} in object meta: ${actual}`;
 }
 
-/**
- * Checks the preconditions of a PUT or a binding, and fails in the words of upstream's storage layer.
- * @throws ApiError 409
- */
+/** Checks the preconditions of a PUT or binding. @throws ApiError 409 with upstream's storage error text */
 export function checkStored(strategy: Strategy, context: WriteContext, wanted: Preconditions, old: KubeObject): void {
   const mismatch = unmet(wanted, old);
   if (mismatch === undefined) return;
@@ -43,7 +40,7 @@ export function checkStored(strategy: Strategy, context: WriteContext, wanted: P
   throw conflict(strategy.info, name, `${head}: ${mismatchText(mismatch)}`);
 }
 
-/** @throws ApiError 500, as upstream, when it is no number */
+/** Parses the object's resourceVersion. @throws ApiError 500, as upstream does, if it is not a number */
 export function revisionOf(object: KubeObject): number {
   const version = object.metadata?.resourceVersion ?? "";
   const problem = unsignedProblem(version);
@@ -51,7 +48,7 @@ export function revisionOf(object: KubeObject): number {
   return Number(version);
 }
 
-/** The resourceVersion and the uid, where the client says them, must be those of the object. */
+/** Checks that the request's resourceVersion and UID, if given, match the stored object. */
 export function checkVersion({ info, updatesUnconditionally }: Strategy, object: KubeObject, old: KubeObject): void {
   const { name = "", uid: oldUid, resourceVersion } = old.metadata ?? {};
   const revision = revisionOf(object);
@@ -60,7 +57,7 @@ export function checkVersion({ info, updatesUnconditionally }: Strategy, object:
     throw invalid({ group: info.group, kind: info.resource }, name, [problem]);
   }
   if (revision !== 0 && revision !== Number(resourceVersion)) throw conflict(info, name);
-  // Only a patch gets here with another uid: for a PUT it is a precondition.
+  // Only a patch can reach this with a different UID; a PUT checks it earlier as a precondition.
   const uid = object.metadata?.uid ?? "";
   if (uid !== "" && uid !== oldUid) {
     throw invalid(info, name, [invalidField("metadata.uid", uid, "field is immutable")]);
@@ -78,7 +75,7 @@ export function checkName(object: KubeObject, name: string): void {
   }
 }
 
-/** For a name in a URL that no object can have; null for any other. */
+/** Returns a 400 error if the name in the URL can never be valid, or else null. */
 export function impossibleName(name: string): ApiError | null {
   return name.includes("%") ? badRequest(`Name parameter invalid: ${quote(name)}: may not contain '%'`) : null;
 }

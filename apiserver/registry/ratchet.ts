@@ -3,9 +3,8 @@ import type { KubeObject } from "../../api/meta.ts";
 import type { Strategy } from "./strategy.ts";
 
 /**
- * Validation ratchet. An earlier release may have stored an object that today's rules refuse. It can still change in
- * its other fields and lose its finalizers: an update fails only for errors that leaving the object as it is would not
- * have too.
+ * Adds validation ratcheting: an update fails only for errors that the stored object does not already have. Invalid
+ * objects stored by earlier releases can therefore still be updated and finalized.
  */
 export function ratcheted(strategy: Strategy): Strategy {
   const { views = {} } = strategy;

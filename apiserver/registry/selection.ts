@@ -9,17 +9,17 @@ import type { CachedObject, StoredResource } from "../watchcache/cached.ts";
 
 /** The label and field selectors of one request. */
 export interface Selection {
-  /** No selectors at all. */
+  /** True if there are no selectors. */
   readonly everything: boolean;
-  /** The one name that is asked for, where the field selector demands one. */
+  /** The name that the field selector requires, if any. */
   readonly name: string | undefined;
-  /** Namespace is not part of it. */
+  /** Tests an object against the selectors. It does not check the request's namespace. */
   readonly matches: (object: CachedObject) => boolean;
-  /** The one value that a field must have, if any. */
+  /** Returns the value that the field selector requires for `field`, if any. */
   readonly requires: (field: string) => string | undefined;
 }
 
-/** No selectors. */
+/** The selection that matches every object. */
 export const everything: Selection = {
   everything: true,
   name: undefined,
@@ -27,7 +27,7 @@ export const everything: Selection = {
   requires: () => undefined,
 };
 
-/** Reads labelSelector and fieldSelector. @throws ApiError 400 for selectors that cannot be read or are not supported */
+/** Parses labelSelector and fieldSelector. @throws ApiError 400 if one is invalid or unsupported */
 export function selectionOf(resource: StoredResource, query: URLSearchParams): Selection {
   const labelText = query.get("labelSelector") ?? "";
   const fieldText = query.get("fieldSelector") ?? "";
@@ -64,13 +64,13 @@ function fieldOf(object: CachedObject, field: string): string {
 
 function checkFields({ info, fields: fieldsOf }: StoredResource, fields: FieldSelector): void {
   if (fields.length === 0) return;
-  // Upstream computes a ReplicaSet's status.replicas, and never lets a selector through to it.
+  // Upstream indexes a ReplicaSet's status.replicas but rejects selectors on it.
   const own = info === replicaSets ? [] : Object.keys(fieldsOf({}));
   const isPlain = own.length === 0 && hasProtobuf(info);
   for (const { field } of fields) {
     if (field === "metadata.name" || own.includes(field)) continue;
     if (field === "metadata.namespace" && (info.namespaced || isPlain)) continue;
-    // Upstream lets this one through, and has no value for it.
+    // Upstream accepts this field, although it never has a value.
     if (info === pods && field === "status.podIPs") continue;
     if (isPlain) {
       throw badRequest(`${quote(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`);
@@ -81,7 +81,7 @@ function checkFields({ info, fields: fieldsOf }: StoredResource, fields: FieldSe
   }
 }
 
-/** @throws ApiError 400 for a selector that `parse` cannot read */
+/** Runs `parse`, converting a SelectorError to ApiError 400. */
 export function parsing<T>(parse: () => T): T {
   try {
     return parse();

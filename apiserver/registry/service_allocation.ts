@@ -13,24 +13,21 @@ const nodePortRange = { first: 30000, last: 32767 } as const;
 
 export interface AllocationDeps {
   readonly cidr: Cidr;
-  /**
-   * The ranges of ServiceCIDRs. They serve requests for a specific address, and all others once the cluster's own range
-   * is full.
-   */
+  /** Additional ServiceCIDR ranges, used for explicitly requested addresses and when `cidr` is full. */
   readonly moreCidrs: readonly Cidr[];
   readonly random: Random;
-  /** Whether some Service is known to hold it; a guess that the transaction checks. */
+  /** Returns whether the cache shows the address as allocated. The transaction makes the final check. */
   readonly addressTaken: (address: string) => boolean;
   readonly portTaken: (port: number) => boolean;
   readonly uuid: () => string;
-  /** RFC 3339. */
+  /** The current time in RFC 3339 format. */
   readonly now: string;
 }
 
 /** The allocations and releases of one attempt, which are committed with the object's own write. */
 export interface Allocation {
   readonly side: readonly SideWrite[];
-  /** For `side[i]`: the failure to answer when it was taken and the client had asked for just that one; null: try another. */
+  /** The error to throw if `side[i]` is taken and was explicitly requested; null means pick another. */
   readonly refusals: readonly (ApiError | null)[];
 }
 
@@ -60,9 +57,10 @@ export function nodePortsOf(service: KubeObject | null): number[] {
 }
 
 /**
- * Fills in spec.clusterIP(s) and node ports, and names the keys that this takes or frees. A key for each address and
- * port, written in the Service's own transaction, is what keeps three apiservers from giving one out twice.
- * @param service changed in place @param old the stored Service, null on create
+ * Fills in the cluster IPs and node ports, and returns the keys to allocate or free. Each IP and port has a key written
+ * in the Service's transaction, so concurrent apiservers cannot allocate it twice.
+ * @param service modified in place
+ * @param old the stored Service, or null on create
  */
 export function allocate(service: KubeObject, old: KubeObject | null, deps: AllocationDeps): Allocation {
   const spec = record(dig(service, "spec"));
@@ -100,7 +98,7 @@ export function allocate(service: KubeObject, old: KubeObject | null, deps: Allo
   }
 }
 
-/** Deletes for what `old` holds and `service` no longer does. @param service null: the Service goes */
+/** Returns deletes for the IPs and ports that `old` has and `service` lacks. `service` is null on delete. */
 export function released(old: KubeObject | null, service: KubeObject | null): SideWrite[] {
   const addresses = new Set(addressesOf(service));
   const ports = new Set(nodePortsOf(service));
@@ -165,7 +163,7 @@ function freePort(deps: AllocationDeps, mine: ReadonlySet<number>): number {
   return found;
 }
 
-/** From a random place in [start, end) onwards and around, the first number that is free. */
+/** Returns the first free number in [start, end), scanning from a random offset with wraparound. */
 function search(start: number, end: number, random: Random, isFree: (n: number) => boolean): number | undefined {
   const span = end - start;
   if (span <= 0) return undefined;

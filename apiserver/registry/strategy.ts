@@ -9,61 +9,57 @@ import type { ResourceInfo } from "../../api/resources.ts";
 import type { Printer } from "../../api/table/columns.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 
-/** Takes what would be an error if the update had changed the field. */
+/** Receives a validation error that ratcheting downgraded to a warning because the field is unchanged. */
 export type Warn = (warning: string) => void;
 
-/** How a kind's objects are read from what a client sends. */
+/** Decodes a kind's objects from request bodies. */
 export interface ObjectCodec {
   /** @throws ApiError 400, 415 */
   decode(body: Uint8Array, contentType: string, validation: FieldValidation): Decoded<KubeObject>;
-  /** The same for a value that is parsed already: a patch's result. @throws ApiError 400 */
+  /** Decodes an already parsed value, such as a patch result. @throws ApiError 400 */
   decodeValue(value: unknown, validation: FieldValidation): Decoded<KubeObject>;
-  /** Instead of that in a server-side apply, for custom resources: their nulls stay, and meet validation. */
+  /** Replaces `decodeValue` in server-side apply of custom resources, keeping nulls for validation. */
   decodeApplied?(value: Json, stage: "config" | "result"): KubeObject;
 }
 
-/**
- * The behaviour of one kind, as the generic registry needs it. Functions change the object they are given, which is the
- * request's own copy; `old` is read only.
- */
+/** The kind-specific behavior of the generic registry. Methods may modify `object`, but never `old`. */
 export interface Strategy {
   readonly info: ResourceInfo;
   readonly cache: ResourceCache;
   readonly codec: ObjectCodec;
   readonly printer: Printer;
-  /** How server-side apply takes the kind apart; by default as the schema tables say. */
+  /** The merge topology for server-side apply. Defaults to that of the built-in schema. */
   readonly applyType?: ApplyType;
-  /** PUT to a name that does not exist creates it. */
+  /** Whether a PUT creates the object if it does not exist. */
   readonly createsOnUpdate: boolean;
-  /** PUT without a resourceVersion overwrites. */
+  /** Whether a PUT without a resourceVersion is allowed. */
   readonly updatesUnconditionally: boolean;
-  /** DELETE answers with the object rather than a Status. */
+  /** Whether DELETE returns the object rather than a Status. */
   readonly returnsDeleted: boolean;
-  /** Dependents stay unless the client says otherwise; it is told so, "" for not. */
+  /** Set if deletion orphans dependents by default. A non-empty `warning` is sent to the client. */
   readonly orphans?: { readonly warning: string };
   /** Paths of spec.replicas, status.replicas and the selector, for `/scale` of custom resources. */
   readonly scale?: CustomResourceSubresourceScale | undefined;
-  /** The object under another version of its resource; absent: there is but one. */
+  /** Converts the object to another API version. Undefined if the resource has only one. */
   convertTo?(object: KubeObject, apiVersion: string): Promise<KubeObject>;
-  /** Told to every client that uses the resource. */
+  /** A warning, such as a deprecation, sent with every response for this resource. */
   readonly warning?: string;
-  /** Told to who writes the object, once it is found valid. */
+  /** Returns warnings for a write that has passed validation. */
   warnings?(next: KubeObject, old: KubeObject | null): readonly string[];
-  /** Loads what the functions below need; called before a write. */
+  /** Loads lazy dependencies of the methods below. Called before each write. */
   prepare?(): Promise<void>;
   /** A top-level field that has no owners in managedFields, since no update can change it. */
   readonly unowned?: string;
   setDefaults(object: KubeObject): void;
-  /** Gives a stored object the defaults and zero values of today, so that an update is not taken to change them. */
+  /** Applies current defaults and zero values to a stored object, so they do not count as changes. */
   upgradeStored?(old: KubeObject): void;
   prepareForCreate(object: KubeObject): void;
-  /** Changes the object when it is first asked to go. */
+  /** Modifies the object on its first DELETE. */
   prepareForDelete?(object: KubeObject): void;
   prepareForUpdate(object: KubeObject, old: KubeObject): void;
-  /** For PUT and PATCH of `/status`: keeps everything else as it was. */
+  /** Prepares a PUT or PATCH of `/status` by resetting all other fields to their old values. */
   prepareForStatusUpdate(object: KubeObject, old: KubeObject): void;
-  /** The same for `/approval`. */
-  /** Sub-resources, by name, that change one part of the object. */
+  /** The rules of subresources that update one part of the object, by subresource name. */
   readonly views?: Readonly<Record<string, ViewRules>>;
   prepareForApproval?(object: KubeObject, old: KubeObject): void;
   validateApproval?(object: KubeObject, old: KubeObject): readonly FieldError[];

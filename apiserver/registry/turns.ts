@@ -3,20 +3,19 @@ import type { Timers } from "../../platform/mod.ts";
 import { limits } from "../limits.ts";
 
 /**
- * Queues the writers of one object after they have conflicted; `n` concurrent writers would otherwise need `n * n`
- * attempts. It is not a mutex: a writer that has waited long enough goes ahead, because the one before it may be
- * waiting for a webhook that writes the same object.
+ * Queues the writers of an object after a conflict, so that n writers do not need n² attempts. Unlike a mutex, waiting
+ * times out, because the holder may be blocked on a webhook that writes the same object.
  */
 export class Turns {
   readonly #timers: Timers;
-  /** When the last one in each queue is done. */
+  /** Maps each key to the completion promise of its last queued writer. */
   readonly #last = new Map<string, Promise<void>>();
 
   constructor(timers: Timers) {
     this.#timers = timers;
   }
 
-  /** Resolves when it is the caller's turn. @returns ends it */
+  /** Waits for the caller's turn, and returns a function that ends it. */
   async take(key: string): Promise<() => void> {
     const before = this.#last.get(key);
     const { promise: done, resolve } = Promise.withResolvers<void>();

@@ -25,26 +25,26 @@ export interface UpdateTarget {
   readonly name: string;
   /** "", `status`, `finalize` or `approval`. */
   readonly subresource: string;
-  /** Under which sub-resource the fields are owned; by default `subresource`. */
+  /** The subresource to record in managedFields. Defaults to `subresource`. */
   readonly ownedThrough?: string;
-  /** True: the wanted object brings its managedFields, an apply's. */
+  /** Set by server-side apply, which has already computed the object's managedFields. */
   readonly applied?: boolean;
-  /** For a sub-resource with a kind of its own, through which a part of the object is seen and changed. */
+  /** Set for a subresource that has its own kind, such as Scale. */
   readonly face?: SubresourceView;
 }
 
-/** The subresource's object, which admission is shown in the place of the parent. */
+/** Presents an object to admission as its subresource's kind. */
 export interface SubresourceView {
   readonly subresource: string;
   readonly kind: GroupVersionKind;
-  /** The resource's, but that it reads objects of this kind. */
+  /** The parent's strategy, with a codec for the subresource's kind. */
   readonly reader: Strategy;
   show(object: KubeObject): KubeObject;
-  /** Puts what admission made of it into the object. */
+  /** Copies admission's changes from `shown` back into the parent object. */
   take(object: KubeObject, shown: KubeObject): void;
 }
 
-/** PUT. `object` is the decoded body. */
+/** Handles a PUT. `object` is the decoded body. */
 export async function update(
   registry: Applying,
   context: WriteContext,
@@ -65,7 +65,7 @@ export async function update(
   });
 }
 
-/** Null when the object turned out to exist. */
+/** Creates an object for a PUT. Returns null if the request should be handled as an update instead. */
 async function createByUpdate(
   registry: Applying,
   context: WriteContext,
@@ -73,7 +73,7 @@ async function createByUpdate(
   object: KubeObject,
 ): Promise<Written | null> {
   const { strategy, namespace, name } = target;
-  // With a uid it means an object that was there. 404 and not upstream's 409, on which a kubelet creates no new Lease.
+  // A UID refers to a deleted object. Fail with 404, not upstream's 409, so a kubelet recreates its Lease.
   if ((object.metadata?.uid ?? "") !== "") return null;
   revisionOf(object);
   const copy = clone(object);
@@ -84,7 +84,7 @@ async function createByUpdate(
   return await create(registry, context, strategy, namespace, copy);
 }
 
-/** The right to patch or update does not include the right to create. @throws ApiError 403 */
+/** Authorizes `create` for a patch or update that creates the object. @throws ApiError 403 */
 export async function checkMayCreate(registry: Applying, context: WriteContext, target: UpdateTarget): Promise<void> {
   const attributes = attributesOn("create", target.strategy.info, target.namespace, target.name);
   const decision = await decideLoaded(registry.authorizer, context.user, attributes);
@@ -92,8 +92,8 @@ export async function checkMayCreate(registry: Applying, context: WriteContext, 
 }
 
 /**
- * The shared part of PUT and PATCH.
- * @param desired the wanted object, from the present one; called again after every conflict
+ * Runs the update logic common to PUT and PATCH.
+ * @param desired computes the new object from the current one; called again after each conflict
  */
 export async function change(
   registry: Writing,
@@ -142,7 +142,7 @@ async function prepare(
   keepServerFields(object, old);
   foldOwners(object, context);
   strategy.setDefaults(object);
-  // A subresource first takes back what it does not write, so that its client never comes to own that.
+  // Reset the fields that this endpoint cannot write before tracking, so the client never owns them.
   if (!isWhole) prepareSubresource(target, object, old);
   else if (strategy.info.subresources.includes("status")) keepField(object, old, "status");
   if (target.applied !== true) {
@@ -151,7 +151,7 @@ async function prepare(
   const write = admissionOf(target, object, old);
   await registry.admission.admit(write, context);
   if (write.object !== null) target.face?.take(object, write.object);
-  // After admission, so that what a webhook changes counts towards the generation, and its status does not stay.
+  // Run after admission, so that webhook changes affect the generation and their status edits are dropped.
   if (isWhole) strategy.prepareForUpdate(object, old);
 }
 
@@ -186,14 +186,14 @@ function keepServerFields(object: KubeObject, old: KubeObject): void {
   const before: ObjectMeta = old.metadata ?? {};
   copyField(meta, before, "uid");
   copyField(meta, before, "creationTimestamp");
-  // Validation refuses these two where an update would set them.
+  // Validation rejects an update that newly sets either deletion field.
   if (before.deletionTimestamp !== undefined) meta.deletionTimestamp = before.deletionTimestamp;
   if (meta.deletionGracePeriodSeconds === undefined) copyField(meta, before, "deletionGracePeriodSeconds");
   copyField(meta, before, "generation");
   copyField(meta, before, "resourceVersion");
 }
 
-/** PUT namespaces/NAME/finalize changes spec.finalizers and nothing else. */
+/** Resets everything except spec.finalizers, for PUT namespaces/NAME/finalize. */
 function keepAllButFinalizers(object: KubeObject, old: KubeObject): void {
   const finalizers = dig(object, "spec", "finalizers");
   const target = object as Record<string, unknown>;
@@ -212,7 +212,7 @@ function validate(target: UpdateTarget, object: KubeObject, old: KubeObject, war
     : subresource === "approval"
     ? strategy.validateApproval?.(object, old) ?? []
     : strategy.validateUpdate(object, old, warn);
-  // An invalid object that an earlier release stored must be deletable, and nothing of this update is kept.
+  // If this update removes the object, check only metadata, so that invalid old objects stay deletable.
   const problems = isFinished(object) ? all.filter(({ field }) => field.startsWith("metadata.")) : all;
   if (problems.length > 0) {
     throw invalid(strategy.info, target.name, withInternalValues(problems, object, strategy.info.type));

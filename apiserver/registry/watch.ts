@@ -15,13 +15,13 @@ import { cacheAt, tooOld } from "./list.ts";
 import type { ListOptions } from "./list_options.ts";
 import type { Selection } from "./selection.ts";
 
-/** How the changes of one watch are written. */
+/** The wire encoding of one watch's events. */
 export interface WatchFormat {
   readonly encode: FrameEncoder;
   readonly sharedAs: string | undefined;
-  /** @param initialEnd the bookmark that ends the initial events */
+  /** Encodes a bookmark. `initialEnd` marks the one that ends the initial events. */
   readonly bookmark: (revision: number, initialEnd: boolean) => Uint8Array<ArrayBuffer>;
-  /** A Status as the watch's last line. */
+  /** Encodes the ERROR event that ends the watch. */
   readonly error: (error: ApiError) => Uint8Array<ArrayBuffer>;
 }
 
@@ -37,7 +37,7 @@ export interface WatchRequest {
   readonly selection: Selection;
   readonly options: ListOptions;
   readonly format: WatchFormat;
-  /** How long changes may be kept to leave together; null: the client did not say. */
+  /** How long events may be delayed for batching, or null if the client specified no delay. */
   readonly gatherMs: number | null;
   /** Called once, when the body has ended. */
   readonly onEnd: () => void;
@@ -46,9 +46,9 @@ export interface WatchRequest {
 type AnyWatcher = Watcher | ConvertingWatcher;
 
 /**
- * A watch's body. Starts from the state (no revision, "0", sendInitialEvents) or from a revision: out of the cache's
- * ring, or out of the store's history until the ring takes over. A revision that is compacted is told in the body, as
- * an ERROR: clients look for it there. @throws ApiError 504 too large, 429
+ * Starts a watch from the current state or from a revision. Old revisions are replayed from the store until the cache's
+ * ring buffer covers them. A compacted revision is reported as an ERROR event, as clients expect.
+ * @throws ApiError 504 for a revision that is too large, or 429
  */
 export async function startWatch(
   deps: Reading & { timers: Timers; pacers: WatchPacers; counts: WatchCounts },
@@ -79,7 +79,7 @@ async function openWatch(
   const { resourceVersion } = options;
   const fromState = options.sendInitialEvents ?? (resourceVersion === "" || resourceVersion === "0");
   if (fromState || resourceVersion === "" || resourceVersion === "0") {
-    // Without a revision the client may not be shown a state older than its own last write.
+    // Without a resourceVersion, wait for the store's current revision so the client sees its own writes.
     const revision = resourceVersion === "" ? await deps.gate.revision() : Number(resourceVersion);
     await cacheAt(deps.feed, revision);
     requireOpen(cache);
@@ -99,7 +99,7 @@ async function openWatch(
   if (changes !== null) {
     for (const change of changes) watcher.offer(change);
     cache.subscribe(watcher);
-    // A client that changes its pace needs to learn when it has caught up, even if nothing else happens.
+    // A client that switches its batching delay needs a bookmark to know that it has caught up.
     if (request.gatherMs !== null) watcher.bookmark(deps.feed.revision);
     return watcher;
   }
@@ -115,7 +115,7 @@ async function openWatch(
   return watcher;
 }
 
-/** The server may have begun to stop, or the CRD may have changed or gone, while the request waited. */
+/** Throws 429 if shutdown or a CRD change closed the cache while the request was waiting. */
 function requireOpen({ isClosed }: ResourceCache): void {
   if (isClosed) throw tooManyRequests("The watch cache has been closed, please try again later.", 1);
 }
@@ -123,7 +123,7 @@ function requireOpen({ isClosed }: ResourceCache): void {
 function selected(cache: ResourceCache, request: WatchRequest): CachedObject[] {
   const { namespace, selection } = request;
   cache.requireReadable(namespace, selection.name);
-  // Selectors judge what is served: those that need a conversion are selected after it.
+  // Selectors apply to the served version, so objects that need conversion are filtered afterwards.
   if (cache.resource.form?.conversion !== undefined) return cache.list(namespace);
   return cache.list(namespace).filter((object) => selection.matches(object));
 }
@@ -159,14 +159,14 @@ function makeWatcher(
     ? new Watcher(common)
     : new ConvertingWatcher({ ...common, conversion, resource: cache.resource, error: format.error });
   const timer = deps.timers.schedule(options.timeoutSeconds * 1000, () => {
-    // A watch that is still being fed from history has not seen everything up to the feed's revision.
+    // Send no bookmark while still replaying history, because the watch has not reached this revision.
     if (cache.isSubscribed(watcher)) watcher.bookmark(deps.feed.revision);
     watcher.end();
   });
   return watcher;
 }
 
-/** The narrowest way in which the cache can find this watcher for a change. */
+/** Returns the most selective key under which the cache can index this watcher. */
 function triggerOf(namespace: string, selection: Selection): string | null {
   const node = selection.requires("spec.nodeName");
   if (node !== undefined && node !== "") return `spec.nodeName=${node}`;
@@ -175,8 +175,8 @@ function triggerOf(namespace: string, selection: Selection): string | null {
 }
 
 /**
- * Feeds `watcher` from the store's own history until the ring reaches back far enough, then subscribes it. Resolves with
- * the first that the store delivers: a compacted revision is refused before the response begins.
+ * Replays the store's history to `watcher` until the ring buffer covers the rest, then subscribes it. Resolves on the
+ * store's first response, so that a compacted revision fails before the body starts.
  */
 function replay(deps: Reading, cache: ResourceCache, watcher: AnyWatcher, after: number): Promise<void> {
   const { resource } = cache;
@@ -220,14 +220,14 @@ function replay(deps: Reading, cache: ResourceCache, watcher: AnyWatcher, after:
           if (error instanceof StoreError && error.code === "Compacted") {
             reject(tooOld(after, error.compactRevision ?? 0));
           }
-          // A lost member: the client resumes from the last change that it saw.
+          // The store member was lost. End the watch, and the client resumes from its last event.
           watcher.end();
           resolve();
         },
       },
     );
     if (done) source.cancel();
-    // Nothing may have happened since: then no event would come to end the replay.
+    // Request a progress notification, so that the replay ends even if there are no events.
     else source.requestProgress();
   });
 }

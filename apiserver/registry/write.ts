@@ -12,18 +12,18 @@ import type { Modifying, Objects, WriteContext, Written } from "./context.ts";
 import { isFinished } from "./deletion.ts";
 import type { Strategy } from "./strategy.ts";
 
-/** An object as stored, at one revision; `revision` 0 and `object` null: not there. */
+/** A stored object and its revision. If it does not exist, `object` is null and `revision` is 0. */
 export interface Current {
   readonly object: KubeObject | null;
   readonly revision: number;
-  /** Stored under another version than is stored today: a write that changes nothing brings it up to date. */
+  /** Whether it is stored in an old API version, in which case even a no-op update rewrites it. */
   readonly outdated?: boolean;
 }
 
 export type Next =
   | { readonly kind: "put"; readonly object: KubeObject; readonly side?: readonly SideWrite[] }
   | { readonly kind: "remove"; readonly object: KubeObject; readonly side?: readonly SideWrite[] }
-  /** Nothing to do; the answer is the object as it is. */
+  /** Skip the write and return the current object. */
   | { readonly kind: "keep" };
 
 export interface Modification {
@@ -31,13 +31,13 @@ export interface Modification {
   readonly namespace: string;
   readonly name: string;
   /**
-   * The next state from the present one. Called again after a conflict. Throws what the client is to hear.
-   * @param certain false when `current` may be stale: a refusal is then tried again on the store's own word
+   * Computes the next state, or throws the error for the client. Called again after a conflict, and after an error or
+   * `keep` that was based on a stale cache entry.
    */
   readonly next: (current: Current) => Next | Promise<Next>;
-  /** Attempts after conflicts; by default as many as it takes. */
+  /** The maximum attempts on conflicts. By default only `limits.contendedAttempts` applies. */
   readonly attempts?: number;
-  /** Is called when a key of `side` was taken. It throws to give up. */
+  /** Called when a key in `side` is already allocated. It may throw to stop retrying. */
   readonly onSideTaken?: (indexes: readonly number[]) => void;
 }
 
@@ -49,7 +49,7 @@ export function namespaceKey(name: string): Uint8Array {
   return brief.utf8(`/registry/${namespaces.resource}/${name}`);
 }
 
-/** The object as the store has it. Linearizable. @param resource needed where what is stored is not what is served */
+/** Reads an object linearizably from the store. `resource` is needed if it requires conversion. */
 export async function readCurrent(
   registry: Pick<Objects, "store">,
   key: Uint8Array,
@@ -59,7 +59,7 @@ export async function readCurrent(
   return kv === null ? absent : await decodeCurrent(resource, kv.value, kv.modRevision);
 }
 
-/** An object as the cache has it, or the store where the cache has not heard of it yet: to be read, not changed. */
+/** Looks up an object in the cache, falling back to the store. The result must not be modified. */
 export async function findObject(
   objects: Objects,
   info: ResourceInfo,
@@ -98,8 +98,8 @@ export function bytesToStore(resource: StoredResource, object: KubeObject): Uint
 }
 
 /**
- * Read, change, write if nobody was faster, else again (upstream's GuaranteedUpdate). The first attempt starts from the
- * cache, which is nearly always current and costs nothing; a refusal founded on it is checked against the store.
+ * Runs an optimistic read-modify-write with retries, like upstream's GuaranteedUpdate. The first attempt uses the
+ * cached object; if it fails, the failure is rechecked against the store.
  */
 export async function modify(registry: Modifying, context: WriteContext, it: Modification): Promise<Written> {
   let endTurn: (() => void) | undefined;
@@ -111,7 +111,7 @@ export async function modify(registry: Modifying, context: WriteContext, it: Mod
   }
 }
 
-/** @param takeTurn waits for those who were there before; does nothing a second time */
+/** @param takeTurn waits for earlier writers of the object; further calls do nothing */
 async function modifyInTurn(
   registry: Modifying,
   context: WriteContext,
@@ -121,7 +121,7 @@ async function modifyInTurn(
   const { strategy } = it;
   const key = keyOf(strategy, it.namespace, it.name);
   const { resource } = strategy.cache;
-  // A custom resource may be stored in a form that a write would bring up to date: only the store has it.
+  // Bypass the cache for converted resources: only the store shows whether the stored version is outdated.
   const cached = resource.form === undefined ? strategy.cache.get(it.namespace, it.name) : undefined;
   let certain = cached === undefined;
   let current: Current = cached === undefined
@@ -132,12 +132,12 @@ async function modifyInTurn(
     let next: Next;
     try {
       next = await it.next(current);
-      if (next.kind === "keep" && !certain) throw new StaleDoubt();
+      if (next.kind === "keep" && !certain) throw new UnconfirmedNoOp();
     } catch (error) {
       if (certain) throw error;
       const fresh = await readCurrent(registry, key, resource);
       certain = true;
-      if (fresh.revision === current.revision && !(error instanceof StaleDoubt)) throw error;
+      if (fresh.revision === current.revision && !(error instanceof UnconfirmedNoOp)) throw error;
       current = fresh;
       continue;
     }
@@ -158,8 +158,8 @@ async function modifyInTurn(
   throw conflict(strategy.info, it.name);
 }
 
-/** The cache says that there is nothing to do; the store must say so too. */
-class StaleDoubt extends Error {
+/** Thrown internally when a no-op was decided from the cache, to force a recheck against the store. */
+class UnconfirmedNoOp extends Error {
   override readonly name = "StaleDoubt";
 }
 
@@ -177,21 +177,21 @@ async function tryWrite(
   next: Next,
 ): Promise<Attempt> {
   if (next.kind === "keep") {
-    return { kind: "written", written: answer(strategy, current.object ?? {}, current.revision) };
+    return { kind: "written", written: writtenResult(strategy, current.object ?? {}, current.revision) };
   }
   const { object } = next;
   const side = next.side ?? [];
   const remove = next.kind === "remove" || isFinished(object);
   const same = current.outdated !== true && current.object !== null && equalJson(object, current.object);
   if (!remove && side.length === 0 && same && !registry.store.isStale(key)) {
-    return { kind: "written", written: answer(strategy, object, current.revision) };
+    return { kind: "written", written: writtenResult(strategy, object, current.revision) };
   }
   const code = current.object === null ? 201 : 200;
   const stored = remove ? null : await bytesToStore(strategy.cache.resource, object);
   if (context.dryRun) {
     return {
       kind: "written",
-      written: answer(strategy, await asReadBack(strategy, object, stored), current.revision, code),
+      written: writtenResult(strategy, await asReadBack(strategy, object, stored), current.revision, code),
     };
   }
   const outcome = await writeObject(registry, strategy, {
@@ -202,7 +202,7 @@ async function tryWrite(
   });
   switch (outcome.kind) {
     case "written": {
-      if (stored === null) return { kind: "written", written: answer(strategy, object, outcome.revision, code) };
+      if (stored === null) return { kind: "written", written: writtenResult(strategy, object, outcome.revision, code) };
       const bytes = await convertedBytes(strategy.cache.resource, stored, outcome.revision);
       return { kind: "written", written: { code, bytes } };
     }
@@ -220,10 +220,7 @@ async function tryWrite(
   }
 }
 
-/**
- * Returns the response to a dry run. A custom resource gets its defaults when it is read, also for a status that was
- * reset.
- */
+/** Returns the object as a later read would, for a dry run. Custom resources are defaulted on read. */
 export async function asReadBack(
   { cache }: Strategy,
   object: KubeObject,
@@ -235,15 +232,15 @@ export async function asReadBack(
   return await form.conversion?.value(read) ?? read;
 }
 
-/** @param revision 0: the object was not stored, and has no resourceVersion */
-function answer(strategy: Strategy, object: KubeObject, revision: number, code: 200 | 201 = 200): Written {
+/** @param revision 0 if the object was not stored, in which case it gets no resourceVersion */
+function writtenResult(strategy: Strategy, object: KubeObject, revision: number, code: 200 | 201 = 200): Written {
   const { info, cache } = strategy;
   const stored = encodeAtRest(info, object);
   if (revision === 0) return { code, bytes: new Uint8Array(stored) };
   return { code, bytes: spliceRevision(info, cache.resource.head, stored, revision) };
 }
 
-/** One conditional write; Events get a store lease, so that they go by themselves. */
+/** Performs one conditional write. Events are attached to a store lease so that they expire. */
 export async function writeObject(
   registry: Modifying,
   strategy: Strategy,

@@ -13,14 +13,14 @@ type Needs = { readonly authorizer: Authorizer };
 
 const group = "authorization.k8s.io";
 
-/** SelfSubjectAccessReview: may I? */
+/** Evaluates a SelfSubjectAccessReview for the requesting user. */
 export async function reviewOwnAccess(registry: Needs, user: User, review: KubeObject): Promise<Json> {
   const problems = [...attributeProblems(review), ...metadataProblems(review, [], "must be empty")];
   if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
   return await decided(registry, user, review);
 }
 
-/** SubjectAccessReview: may they? */
+/** Evaluates a SubjectAccessReview for the user in its spec. */
 export async function reviewAccess(registry: Needs, review: KubeObject): Promise<Json> {
   const problems = [
     ...attributeProblems(review),
@@ -31,7 +31,7 @@ export async function reviewAccess(registry: Needs, review: KubeObject): Promise
   return await decided(registry, subjectOf(review), review);
 }
 
-/** LocalSubjectAccessReview: may they, in this namespace? */
+/** Evaluates a LocalSubjectAccessReview, which is limited to one namespace. */
 export async function reviewLocalAccess(registry: Needs, namespace: string, review: KubeObject): Promise<Json> {
   const given = review.metadata?.namespace ?? "";
   if (given !== "" && given !== namespace) {
@@ -94,10 +94,7 @@ function attributesOf(spec: Json): Attributes {
   };
 }
 
-/**
- * Returns the equalities of a field selector (KEP-4601). A term that is not understood narrows nothing, and so grants
- * nothing.
- */
+/** Returns a field selector's equality terms (KEP-4601). Ignoring other terms cannot grant more access. */
 function fieldsOf(selector: Json): Readonly<Record<string, string>> {
   const raw = text(selector["rawSelector"]);
   if (raw !== "") return equalities(raw);

@@ -34,7 +34,7 @@ export type ReviewNeeds = {
   readonly tokens: ServiceAccountTokens;
 };
 
-/** POST of a question of authentication.k8s.io or authorization.k8s.io: the answer is its `status`. */
+/** Handles a review of authentication.k8s.io or authorization.k8s.io, returning the result in `status`. */
 export async function handleReview(
   registry: ReviewNeeds,
   exchange: Exchange,
@@ -45,8 +45,8 @@ export async function handleReview(
   const object = decoded(exchange, request);
   normalizeZeros(object, info.type);
   trackCreate(registry, writeContext(exchange), { info }, object, undefined);
-  const status = await answer(registry, exchange, request, object);
-  // These two are answered with a new object, not with the one that was sent.
+  const status = await reviewStatus(registry, exchange, request, object);
+  // These two kinds respond with a fresh object instead of echoing the request.
   const base = info === selfSubjectReviews
     ? { metadata: { creationTimestamp: formatTime(registry.clock.now()) } }
     : info === selfSubjectRulesReviews
@@ -69,7 +69,7 @@ function decoded(exchange: Exchange, { info: { group, version, kind, type } }: R
   return object;
 }
 
-function answer(
+function reviewStatus(
   registry: ReviewNeeds,
   { user }: Exchange,
   { info, namespace }: ResourceRequest,

@@ -8,12 +8,12 @@ import type { TokenAuthenticator } from "../authn/token_authenticator.ts";
 
 type Needs = { readonly authenticateToken: TokenAuthenticator; readonly tokens: ServiceAccountTokens };
 
-/** SelfSubjectReview: who am I? (`kubectl auth whoami`) */
+/** Returns the status of a SelfSubjectReview (`kubectl auth whoami`). */
 export function reviewSelf(user: User): Json {
   return { userInfo: userInfo(user) };
 }
 
-/** TokenReview: whose token is this, for one of these audiences? */
+/** Authenticates a TokenReview's token for its audiences, and returns the status. */
 export async function reviewToken(registry: Needs, review: KubeObject): Promise<Json> {
   const token = text(dig(review, "spec", "token"));
   if (token === "") throw badRequest("token is required for TokenReview in authentication");

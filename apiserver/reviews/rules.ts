@@ -9,8 +9,8 @@ import type { Authorizer } from "../authz/authorizer.ts";
 type Needs = { readonly authorizer: Authorizer };
 
 /**
- * SelfSubjectRulesReview: what all may I do in this namespace? A list for people: what the Node authorizer would grant
- * depends on pods, and is not in it.
+ * Evaluates a SelfSubjectRulesReview by listing the user's RBAC rules in a namespace. Node authorizer grants are
+ * omitted, because they depend on pods.
  */
 export async function reviewRules(registry: Needs, user: User, review: KubeObject): Promise<Json> {
   const namespace = text(dig(review, "spec", "namespace"));

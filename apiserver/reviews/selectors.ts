@@ -1,4 +1,4 @@
-/** The selectors that an access review may name. @see KEP-4601 */
+/** Validates the field and label selectors of an access review. @see KEP-4601 */
 import { type FieldError, invalid, required } from "../../api/field_errors.ts";
 import type { FieldSelectorRequirement, ResourceAttributes } from "../../api/gen/types.ts";
 import { parseSelector, SelectorError, validateLabelSelector } from "../../api/labels.ts";
@@ -30,7 +30,7 @@ export function validateSelectorAttributes(attributes: ResourceAttributes): Fiel
   });
 }
 
-/** An unknown operator is no error: a newer client may know it. */
+/** Validates one requirement. Unknown operators are allowed, since a newer client may send them. */
 function validateRequirement(requirement: FieldSelectorRequirement, isLabel: boolean, at: string): FieldError[] {
   const errors = validateLabelSelector({ matchExpressions: [requirement] }, "")
     .map((error) => ({ ...error, field: error.field.replace(".matchExpressions[0]", at) }))

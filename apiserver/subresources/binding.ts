@@ -17,7 +17,7 @@ import type { ResourceRequest } from "../request_info.ts";
 import { agree, fieldValidation, writeContext } from "../resource_handler.ts";
 import { respondValue } from "../registry/output.ts";
 
-/** POST pods/NAME/binding, or bindings: sets spec.nodeName, once and for all, and says so in the PodScheduled condition. */
+/** Handles POST to pods/NAME/binding or bindings: sets spec.nodeName and the PodScheduled condition. */
 export async function handleBinding(
   registry: Modifying & { readonly clock: Clock; readonly config: ServerConfig },
   exchange: Exchange,
@@ -64,7 +64,7 @@ export async function handleBinding(
   );
 }
 
-/** The node's name. @throws ApiError 500: upstream makes no Status of these errors */
+/** Returns the target node's name. @throws ApiError 500 for an invalid target, as upstream does */
 function targetOf(binding: KubeObject): string {
   const [kind, name] = [text(dig(binding, "target", "kind")), text(dig(binding, "target", "name"))];
   const problems = [
@@ -88,7 +88,7 @@ function bound(pod: KubeObject, binding: KubeObject, node: string, now: string):
     throw conflict(bindings, name, `pod ${name} has non-empty .spec.schedulingGates`);
   }
   const { nominatedNodeName: _, ...status } = record(dig(pod, "status"));
-  // Shallow: nothing of the present object is changed.
+  // Build a shallow copy, leaving the current object unmodified.
   return {
     ...pod,
     metadata: withMetadataOf(binding, pod),

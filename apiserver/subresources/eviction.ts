@@ -59,7 +59,7 @@ export async function handleEviction(
   return respondValue(201, success, negotiated);
 }
 
-/** Reads an Eviction of either version. They have the same fields, and some clients still post policy/v1beta1. */
+/** Decodes a policy/v1 or policy/v1beta1 Eviction. The fields are identical, and old clients send the latter. */
 function readEviction(exchange: Exchange): Decoded<KubeObject> {
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const read = (version: string) =>
@@ -93,8 +93,8 @@ async function evict(
   const attempts = options.resourceVersion === undefined ? limits.evictionAttempts : 1;
   const deletePod = async (resourceVersion: string | undefined) => {
     const wanted = { ...options, resourceVersion: options.resourceVersion ?? resourceVersion };
-    const noted = await noteEviction(registry, context, target, wanted);
-    // The note made a new version of what was asked for.
+    const noted = await markDisruptionTarget(registry, context, target, wanted);
+    // Adding the condition changed the resourceVersion, so use the new one as the precondition.
     const version = wanted.resourceVersion === undefined ? undefined : noted.metadata?.resourceVersion;
     await remove(registry, context, strategy, target.namespace, target.name, { ...wanted, resourceVersion: version });
   };
@@ -103,9 +103,9 @@ async function evict(
     if (pod === null) throw notFound(pods, target.name);
     restrictEviction(context.user, text(dig(pod, "spec", "nodeName")), target.name);
     const version = pod.metadata?.resourceVersion;
-    const budget = isBeyondBudgets(pod) ? null : await budgetOf(registry, pod);
-    // A pod that becomes ready meanwhile must not slip past its budget: the delete is for the pod as it was seen.
-    const isGuarded = isBeyondBudgets(pod) ? !isOver(pod) : budget !== null && needsNoBudget(pod, budget);
+    const budget = isExemptFromBudgets(pod) ? null : await budgetOf(registry, pod);
+    // When bypassing the budget, delete only the observed version, in case the pod becomes ready meanwhile.
+    const isGuarded = isExemptFromBudgets(pod) ? !isOver(pod) : budget !== null && needsNoBudget(pod, budget);
     if (budget !== null && !isGuarded) await spend(registry, context, budget, target.name);
     try {
       await deletePod(isGuarded ? version : undefined);
@@ -118,8 +118,8 @@ async function evict(
   }
 }
 
-/** Says on the pod that it goes for no fault of its own: Jobs do not count it as a failure. */
-async function noteEviction(
+/** Adds the DisruptionTarget condition, which lets Jobs avoid counting the eviction as a failure. */
+async function markDisruptionTarget(
   registry: Writing,
   context: WriteContext,
   { namespace, name }: Target,
@@ -156,8 +156,8 @@ function isConflict(error: unknown): boolean {
   return error instanceof ApiError && error.reason === "Conflict";
 }
 
-/** A pod that does not run, or no longer will, is not part of what a budget protects. */
-function isBeyondBudgets(pod: KubeObject): boolean {
+/** Returns whether disruption budgets ignore the pod because it is pending, finished or terminating. */
+function isExemptFromBudgets(pod: KubeObject): boolean {
   return isOver(pod) || dig(pod, "status", "phase") === "Pending";
 }
 
@@ -166,7 +166,7 @@ function isOver(pod: KubeObject): boolean {
   return phase === "Succeeded" || phase === "Failed" || pod.metadata?.deletionTimestamp !== undefined;
 }
 
-/** The one budget whose selector matches; null for none. @throws ApiError 500 when there are several */
+/** Returns the PodDisruptionBudget that selects the pod, or null. @throws ApiError 500 if several do */
 async function budgetOf(registry: Writing & Reading, pod: KubeObject): Promise<PodDisruptionBudget | null> {
   const { cache } = registry.strategy(podDisruptionBudgets);
   const none = new URLSearchParams();
@@ -185,7 +185,7 @@ async function budgetOf(registry: Writing & Reading, pod: KubeObject): Promise<P
   });
 }
 
-/** A pod that is not ready does not count as healthy: to lose it costs the budget nothing. */
+/** Returns whether an unready pod may be evicted without consuming the budget. */
 function needsNoBudget(pod: KubeObject, budget: PodDisruptionBudget): boolean {
   const isReady = items(dig(pod, "status", "conditions")).map(record)
     .some((it) => it["type"] === "Ready" && it["status"] === "True");
@@ -195,7 +195,7 @@ function needsNoBudget(pod: KubeObject, budget: PodDisruptionBudget): boolean {
   return currentHealthy >= desiredHealthy && desiredHealthy > 0;
 }
 
-/** Takes one from the budget's allowance and names the pod in it, so that the disruption controller expects its end. */
+/** Decrements `disruptionsAllowed` and records the pod in `disruptedPods` for the disruption controller. */
 async function spend(registry: Writing & Reading, context: WriteContext, budget: PodDisruptionBudget, pod: string) {
   const name = nameOf(budget);
   try {
@@ -256,7 +256,7 @@ function nameOf(budget: PodDisruptionBudget): string {
   return budget.metadata?.name ?? "";
 }
 
-/** The budget's controller has not seen its last change yet. */
+/** Builds the 429 for a budget whose controller has not yet processed its latest change. */
 function busy(name: string): ApiError {
   return refused(`The disruption budget ${name} is still being processed by the server.`, 10);
 }

@@ -15,15 +15,12 @@ import { findContainer, type Kubelet, kubeletClient } from "./kubelet.ts";
 import type { StreamType } from "./translate.ts";
 import { canPassUpgrade, passUpgrade } from "./upgrade.ts";
 
-/**
- * Clients may choose one of these protocols. Version 5 adds the frame that closes stdin; the frames are the same
- * otherwise.
- */
+/** The supported subprotocols. v5 differs from v4 only by a frame that closes stdin. */
 const protocols = ["v5.channel.k8s.io", "v4.channel.k8s.io"] as const;
 
 /**
- * Exec and attach. Where the connection's bytes can be had, they are passed on, whatever is spoken; otherwise the
- * client's WebSocket is joined to one of the kubelet's. The kubelet is asked first, so that every refusal is a Status.
+ * Handles exec and attach. Proxies the raw connection if possible, or else bridges two WebSockets. The kubelet is
+ * contacted before the upgrade, so that any failure can be returned as a Status.
  */
 export async function handleStream(
   registry: Objects & LongRunning,
@@ -55,7 +52,7 @@ export async function handleStream(
   }
 }
 
-/** @throws ApiError 400 for anything but a WebSocket upgrade with a protocol that is spoken */
+/** Picks the WebSocket subprotocol. @throws ApiError 400 without an upgrade or a supported subprotocol */
 function agreeOnProtocol(headers: Headers): string {
   const upgrade = text(headers.get("upgrade")).toLowerCase();
   if (upgrade !== "websocket") throw badRequest("Upgrade request required");
@@ -69,7 +66,7 @@ function agreeOnProtocol(headers: Headers): string {
   return chosen;
 }
 
-/** A terminal has no stderr of its own, and a stream for its size. */
+/** Returns the requested streams. With a TTY, stderr is dropped and a resize stream is added. */
 function streamsOf(query: URLSearchParams): StreamType[] {
   const asked = (["stdin", "stdout", "stderr"] as const).filter((name) => isTrue(query.get(name)));
   const tty = isTrue(query.get("tty"));
@@ -98,7 +95,7 @@ async function dial(registry: Objects & LongRunning, deps: ServerDeps, url: stri
   const client = kubeletClient(deps);
   let late = false;
   const dialled = client.webSocket(url, { protocols: [protocols[0]] });
-  // A connection that opens after the timeout is closed.
+  // Close the connection if it opens after the timeout.
   dialled.then((channel) => late && channel.close(), () => {});
   try {
     return await raceTimeout(registry.timers, limits.kubeletDialMs, dialled, () => {
@@ -110,7 +107,7 @@ async function dial(registry: Objects & LongRunning, deps: ServerDeps, url: stri
   }
 }
 
-/** Passes messages both ways until one side closes, or does not take them. */
+/** Relays messages in both directions until one side closes or its send buffer overflows. */
 function join(client: WebSocketChannel, kubelet: WebSocketChannel, ended: () => void): void {
   let open = true;
   const finish = (code: number, reason: string) => {
@@ -130,7 +127,7 @@ function join(client: WebSocketChannel, kubelet: WebSocketChannel, ended: () => 
   kubelet.onClose = finish;
 }
 
-/** Only some codes may be sent; the others stand for the absence of one. */
+/** Closes a WebSocket, omitting reserved status codes that must not be sent. */
 function closeWith(side: WebSocketChannel, code: number, reason: string): void {
   const sendable = code === 1000 || (code >= 1007 && code <= 1011) || (code >= 3000 && code <= 4999);
   if (sendable) side.close(code, reason);

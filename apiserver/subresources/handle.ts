@@ -23,14 +23,14 @@ export type SubresourceNeeds = Applying & Reading & LongRunning & {
   readonly config: ServerConfig;
 };
 
-/** Sub-resources that show and change the object itself. */
+/** Returns whether the subresource reads and writes the parent object's own kind. */
 export function isViewOfObject(subresource: string): boolean {
   return views.has(subresource);
 }
 
 const views: ReadonlySet<string> = new Set(["approval", "ephemeralcontainers", "finalize", "resize", "status"]);
 
-/** Sub-resources with a kind of their own, or none. */
+/** Handles the subresources that have their own kind, and the streaming ones. */
 export async function handleSubresource(
   registry: SubresourceNeeds,
   deps: ServerDeps,

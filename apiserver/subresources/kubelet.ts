@@ -9,20 +9,20 @@ import { limits } from "../limits.ts";
 import type { Objects } from "../registry/context.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 
-/** A container and where the kubelet that runs it answers. */
+/** A pod's container and the kubelet that runs it. */
 export interface ContainerLocation {
   readonly pod: KubeObject;
   readonly container: string;
-  /** Null: the pod is bound to no node yet. */
+  /** Null if the pod is not scheduled yet. */
   readonly kubelet: Kubelet | null;
 }
 
 export interface Kubelet {
-  /** `127.0.1.2:10250` */
+  /** The host and port, such as `127.0.1.2:10250`. */
   readonly address: string;
   /**
-   * It may be of the previous release, which reads the API's names for streams and ports and not a kubelet's. It is sent
-   * both, which others ignore.
+   * Whether the kubelet may be from the previous release, which expects the API's parameter names for streams and
+   * ports. Both sets of names are then sent.
    */
   readonly needsApiNames: boolean;
 }
@@ -31,13 +31,16 @@ export interface KubeletDeps {
   readonly kubelets?: HttpClient;
 }
 
-/** @throws ApiError 503 when this server was given no way to reach kubelets */
+/** @throws ApiError 503 if this server has no kubelet client */
 export function kubeletClient(deps: KubeletDeps): HttpClient {
   if (deps.kubelets === undefined) throw serviceUnavailable("this apiserver has no connection to kubelets");
   return deps.kubelets;
 }
 
-/** @param asked the container's name; "" where the pod has but one @throws ApiError 404, 400 in upstream's words */
+/**
+ * Finds a pod's container and its kubelet. `asked` may be "" for a single-container pod.
+ * @throws ApiError 400, 404
+ */
 export async function findContainer(
   registry: Objects,
   namespace: string,
@@ -89,10 +92,10 @@ function noAddress(node: string): ApiError {
   return internal(`no preferred addresses found; known addresses: [] (node "${node}")`);
 }
 
-/** The kubelet's refusal as a Status: its own words. */
+/** Converts a kubelet's error response to an ApiError with the same message. */
 export async function kubeletFailure(answer: Response): Promise<ApiError> {
-  const said = (await answer.text()).trim().slice(0, 4096);
-  const text = said === "" ? `the kubelet answered ${answer.status}` : said;
+  const bodyText = (await answer.text()).trim().slice(0, 4096);
+  const text = bodyText === "" ? `the kubelet answered ${answer.status}` : bodyText;
   switch (answer.status) {
     case 400:
       return badRequest(text);

@@ -11,7 +11,7 @@ import { integerParameter, isTrue } from "../query.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { findContainer, kubeletClient, kubeletDeadline, kubeletFailure } from "./kubelet.ts";
 
-/** GET pods/NAME/log: the kubelet's text, passed on as it comes. */
+/** Handles GET pods/NAME/log by streaming the log from the kubelet. */
 export async function handleLog(
   registry: Objects & LongRunning,
   deps: ServerDeps,
@@ -19,7 +19,7 @@ export async function handleLog(
 ): Promise<Response> {
   const query = logQuery(request);
   const place = await findContainer(registry, request.namespace, request.name, request.query.get("container") ?? "");
-  // Not bound to a node: there is nothing to read, and that is no error.
+  // An unscheduled pod has no log, which is not an error.
   if (place.kubelet === null) return new Response(null, { status: 204 });
   const path = ["containerLogs", request.namespace, request.name, place.container].map(encodeURIComponent).join("/");
   const hold = holdLongRunning(registry);
@@ -42,7 +42,7 @@ export async function handleLog(
 const flags = ["follow", "previous", "timestamps"] as const;
 const numbers = ["sinceSeconds", "tailLines", "limitBytes"] as const;
 
-/** PodLogOptions, checked, as the kubelet takes them. */
+/** Validates the PodLogOptions and converts them to the kubelet's query parameters. */
 function logQuery({ query: given, name: pod }: ResourceRequest): URLSearchParams {
   const query = new URLSearchParams();
   const problems: FieldError[] = [];
