@@ -13,7 +13,7 @@ import { note, ok, print, progress, table } from "./output.ts";
 
 const pollMs = 250;
 
-/** The administrator's client. @throws {CliError} where there is no API to ask as such */
+/** Returns an administrator's API client. @throws {CliError} if no API server runs on this machine */
 export async function runningApi(spec: ClusterSpec): Promise<RestClient> {
   if (spec.storeOnly === true) throw usageError(`Cluster "${spec.name}" is a store without an API`);
   if (isWorkerOnly(spec)) {
@@ -31,7 +31,7 @@ export async function listAddOns(spec: ClusterSpec, output: "text" | "json"): Pr
   const rows = await Promise.all(addOns.map(async (name) => {
     const enabled = spec.addOns?.includes(name) ?? false;
     const idle = canRun(name, spec) ? "disabled" : "cannot run here";
-    const state = enabled ? await firstLack(await objectsOf(name, spec, client), client) ?? "ready" : idle;
+    const state = enabled ? await firstUnreadyReason(await objectsOf(name, spec, client), client) ?? "ready" : idle;
     return { name, enabled, state, summary: addOnList[name].summary };
   }));
   if (output === "json") return print(JSON.stringify(rows, null, 2));
@@ -44,22 +44,22 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
   const objects = await objectsOf(name, spec, client);
   for (const wanted of objects.filter(([{ kind }]) => kind === "Deployment" || kind === "Service")) {
     const found = await find(wanted, client);
-    if (found === null || isOurs(found, wanted)) continue;
+    if (found === null || isManagedByAddOn(found, wanted)) continue;
     throw failedError(`Cannot enable ${name}: kube-system has a ${nameOf(wanted)} that the add-on did not create`, {
       hint: "delete that object first, or keep using it instead of the add-on",
     });
   }
-  await record(spec, name, true);
+  await saveEnabledState(spec, name, true);
   await applyAddOns({ ...spec, addOns: [name] }, client);
   progress(`waiting for ${name}`);
   const { clock, timers } = toolPlatform();
   const deadline = clock.monotonic() + waitMs;
   for (const object of objects) {
-    for (let lack; (lack = await firstLack([object], client)) !== null; await timers.sleep(pollMs)) {
-      // An object that a recent `disable` deleted may only now have gone, as a claim does, so it is applied again.
+    for (let reason; (reason = await firstUnreadyReason([object], client)) !== null; await timers.sleep(pollMs)) {
+      // An object deleted by a recent `disable`, such as a PVC, may disappear late, so it is applied again.
       if (await find(object, client) === null) await applyAddOns({ ...spec, addOns: [name] }, client);
       if (clock.monotonic() < deadline) continue;
-      throw notReadyError(`${name} is enabled but not ready: ${lack}`, {
+      throw notReadyError(`${name} is enabled but not ready: ${reason}`, {
         hint: "its pods: deno task cluster kubectl -- -n kube-system get pods",
       });
     }
@@ -68,21 +68,21 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
 }
 
 export async function disableAddOn(spec: ClusterSpec, name: AddOn): Promise<void> {
-  // While the add-on is not enabled, objects with its names are somebody else's, such as a CoreDNS.
+  // If the add-on is not enabled, objects with its names belong to the user, such as their own CoreDNS.
   if (!spec.addOns?.includes(name)) return ok(`${name} is not enabled`);
   const client = await runningApi(spec);
   for (const wanted of (await objectsOf(name, spec, client)).toReversed()) {
     const [info, { metadata }] = wanted;
-    // A definition would take its users' objects along.
+    // CRDs are kept, because deleting one would also delete the user's custom resources.
     const found = info.kind === "CustomResourceDefinition" ? null : await find(wanted, client);
-    if (found === null || !isOurs(found, wanted)) continue;
+    if (found === null || !isManagedByAddOn(found, wanted)) continue;
     await client.delete(info, metadata?.name ?? "", metadata?.namespace).catch(nullIfNotFound);
   }
-  await record(spec, name, false);
+  await saveEnabledState(spec, name, false);
   ok(`${name} is disabled`);
 }
 
-async function record(spec: ClusterSpec, name: AddOn, enabled: boolean): Promise<void> {
+async function saveEnabledState(spec: ClusterSpec, name: AddOn, enabled: boolean): Promise<void> {
   if ((spec.addOns?.includes(name) ?? false) === enabled) return;
   await changeSettings(liveControl(spec.name), (now) => ({
     addOns: addOns.filter((each) => each === name ? enabled : now.addOns?.includes(each)),
@@ -91,8 +91,10 @@ async function record(spec: ClusterSpec, name: AddOn, enabled: boolean): Promise
   if (afterChange !== undefined) note(afterChange);
 }
 
-/** The default StorageClass has never had the label, so its provisioner tells it from a user's class of that name. */
-function isOurs(found: KubeObject, [, wanted]: Manifest): boolean {
+/**
+ * Checks that the add-on created the object. The default StorageClass lacks the label, so its provisioner is compared.
+ */
+function isManagedByAddOn(found: KubeObject, [, wanted]: Manifest): boolean {
   return found.metadata?.labels?.[managedByLabel] === wanted.metadata?.labels?.[managedByLabel] &&
     dig(found, "provisioner") === dig(wanted, "provisioner");
 }
@@ -110,16 +112,16 @@ function nullIfNotFound(error: unknown): null {
   throw error;
 }
 
-/** Returns in words why an add-on does not work yet, or null if it does. */
-async function firstLack(objects: readonly Manifest[], client: RestClient): Promise<string | null> {
+/** Returns the reason why an add-on is not ready, or null if it is ready. */
+async function firstUnreadyReason(objects: readonly Manifest[], client: RestClient): Promise<string | null> {
   for (const wanted of objects) {
-    const lack = lackOf(await find(wanted, client));
-    if (lack !== null) return `${nameOf(wanted)} ${lack}`;
+    const reason = unreadyReason(await find(wanted, client));
+    if (reason !== null) return `${nameOf(wanted)} ${reason}`;
   }
   return null;
 }
 
-function lackOf(object: KubeObject | null): string | null {
+function unreadyReason(object: KubeObject | null): string | null {
   if (object === null) return "is missing";
   if (object.metadata?.deletionTimestamp !== undefined) return "is being deleted";
   const status = dig(object, "status");

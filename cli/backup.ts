@@ -14,7 +14,7 @@ import { megabytes, note, ok } from "./output.ts";
 import { told } from "./snapshot.ts";
 import { fetchImages, onInterrupt, show } from "./up.ts";
 
-/** `cluster backup`: a whole cluster as one file. */
+/** Implements `cluster backup`, which saves a whole cluster to one file and restores it. */
 
 export async function save({ name }: ClusterSpec, file: string, withImages: boolean): Promise<void> {
   const path = absolute(file);

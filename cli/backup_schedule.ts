@@ -1,4 +1,4 @@
-/** `cluster backup schedule` and `cluster backup list`. */
+/** Implements `cluster backup schedule` and `cluster backup list`. */
 import { failedError, usageError } from "../cluster/system/mod.ts";
 import { backupDirectory, liveControl, scheduledBackups } from "../cluster/operations/control/mod.ts";
 import { changeSettings } from "../cluster/operations/machines/mod.ts";
@@ -7,7 +7,7 @@ import { megabytes, ok, print, progress, table } from "./output.ts";
 
 const minIntervalMs = 60_000;
 
-/** In `status -o json`; scripts rely on this shape. */
+/** The backup section of `status -o json`. Scripts rely on this shape. */
 export interface ScheduledBackups extends BackupSchedule {
   readonly newest: { readonly file: string; readonly savedAt: string } | null;
 }
@@ -17,7 +17,7 @@ function intervalText(everyMs: number): string {
   return minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`;
 }
 
-function described(spec: ClusterSpec, schedule: BackupSchedule | null): string {
+function describeSchedule(spec: ClusterSpec, schedule: BackupSchedule | null): string {
   if (schedule === null) return `Cluster "${spec.name}" saves no scheduled backups`;
   const interval = intervalText(schedule.everyMs);
   return `Cluster "${spec.name}" saves a backup every ${interval} in ${
@@ -25,17 +25,17 @@ function described(spec: ClusterSpec, schedule: BackupSchedule | null): string {
   }, and keeps ${schedule.keep}`;
 }
 
-/** @param backupSchedule null: none */
+/** Sets the backup schedule. Null turns scheduled backups off. */
 export async function schedule(spec: ClusterSpec, backupSchedule: BackupSchedule | null): Promise<void> {
   if (backupSchedule !== null) {
     if (backupSchedule.everyMs < minIntervalMs) throw usageError("--every must be at least 1m");
     if (spec.store !== undefined) throw failedError(`The store of cluster "${spec.name}" is an external etcd`);
   }
   await changeSettings(liveControl(spec.name), () => ({ backupSchedule }));
-  ok(described(spec, backupSchedule));
+  ok(describeSchedule(spec, backupSchedule));
 }
 
-/** A line for `status`. A backup is overdue once the next but one is due. */
+/** Returns the backup line of `status`. A backup is overdue when the newest is over two intervals old. */
 export function backupsText({ everyMs, newest }: ScheduledBackups, nowMs: number): string {
   const schedule = `Backups: every ${intervalText(everyMs)}`;
   if (newest === null) return `${schedule}; none was found on this machine`;
@@ -43,7 +43,10 @@ export function backupsText({ everyMs, newest }: ScheduledBackups, nowMs: number
   return `${schedule}; the newest on this machine is of ${newest.savedAt}${overdue}`;
 }
 
-/** A backup from the future is not the newest. An unreadable directory is reported among the host's problems. */
+/**
+ * Finds the newest backup, ignoring future timestamps. An unreadable directory is reported separately, as a host
+ * problem.
+ */
 export async function readBackups(
   spec: ClusterSpec,
   schedule: BackupSchedule,
@@ -60,6 +63,6 @@ export async function list(spec: ClusterSpec): Promise<void> {
     megabytes((await Deno.stat(path)).size),
     path,
   ]));
-  progress(described(spec, spec.backupSchedule ?? null));
+  progress(describeSchedule(spec, spec.backupSchedule ?? null));
   if (rows.length > 0) print(table(["SAVED", "SIZE", "FILE"], rows));
 }

@@ -7,8 +7,8 @@ import { ok } from "./output.ts";
 import { componentStatuses } from "./status.ts";
 
 /**
- * The one component that `target` names: its name (`store-1`), or a kind (`store`) narrowed by `leader`, or a kind of
- * which there is one. Exported for its test.
+ * Returns the running component that `target` selects by name (`store-1`) or by kind (`store`). With `leader`, only the
+ * leader matches. Exported for tests.
  */
 export function selectComponent(
   components: readonly ComponentStatus[],
@@ -40,7 +40,7 @@ export async function chaosKill(spec: ClusterSpec, target: string, leader: boole
   ok(`killed ${component.name}${role}, pid ${component.pid}`);
 }
 
-/** SIGSTOPs one component: its connections stay open and say nothing. The supervisor leaves it alone. */
+/** Sends SIGSTOP to one component. Its connections stay open but idle, and the supervisor does not restart it. */
 export async function chaosPause(spec: ClusterSpec, target: string, leader: boolean): Promise<void> {
   const component = selectComponent(await componentStatuses(spec, toolPlatform()), target, leader);
   const { name, pid } = component;
@@ -50,7 +50,7 @@ export async function chaosPause(spec: ClusterSpec, target: string, leader: bool
   ok(`paused ${component.name}, pid ${component.pid}; cluster chaos resume ${component.name} resumes it`);
 }
 
-/** SIGCONTs one component, or all of them. @param target null: every component of the cluster */
+/** Sends SIGCONT to one component, or to all paused components if `target` is null. */
 export async function chaosResume(spec: ClusterSpec, target: string | null): Promise<void> {
   const all = await componentStatuses(spec, toolPlatform());
   const chosen = target === null ? all : [selectComponent(all, target, false)];

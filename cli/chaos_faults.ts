@@ -14,54 +14,54 @@ import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { type ClusterSpec, definitionOf, processesOf } from "../cluster/model/mod.ts";
 import { note, ok } from "./output.ts";
 
-/** The owner of faults that the command line sets. `heal` removes these and all others. */
+/** The owner recorded on faults injected from the command line. `heal` removes faults of every owner. */
 const owner = "user";
 
 export interface LinkFaultOptions {
-  /** `['A|B']`, `['A', 'B']` or one side alone, against all others. */
+  /** The two sides of the fault, as `['A|B']` or `['A', 'B']`. A single side is separated from all others. */
   readonly groups: readonly string[];
   readonly condition: Partial<LinkCondition>;
   readonly oneWay: boolean;
 }
 
-/** Cuts, slows or makes lossy every link between the sides, until `heal`. */
+/** Cuts, delays or drops traffic on every link between the two sides until `chaos heal` is run. */
 export async function chaosLinks(spec: ClusterSpec, options: LinkFaultOptions): Promise<void> {
   const platform = toolPlatform();
   const plans = processesOf(spec);
   const sides = resolveSides(options.groups, plans, await storeLeader(spec, options.groups, platform));
   const condition = { cut: false, delayMs: 0, jitterMs: 0, lossRate: 0, ...options.condition };
   const links = rulesBetween(sides, condition, { oneWay: options.oneWay, owner });
-  await change(spec, { kind: "add", links, disks: [] }, platform);
+  await applyFaultChange(spec, { kind: "add", links, disks: [] }, platform);
   for (const line of describeLinks(links)) ok(line);
   note(`deno task cluster chaos heal${spec.name === "default" ? "" : ` --name ${spec.name}`} ends it`);
 }
 
-/** Makes disks look full, until `heal`. */
+/** Simulates a full disk for the target components until `chaos heal` is run. */
 export async function chaosDiskFull(spec: ClusterSpec, target: string): Promise<void> {
   const platform = toolPlatform();
   const chosen = resolveNames(target, processesOf(spec), await storeLeader(spec, [target], platform));
   const disks = chosen.map(({ name }) => ({ component: name, full: true, owner }));
-  await change(spec, { kind: "add", links: [], disks }, platform);
+  await applyFaultChange(spec, { kind: "add", links: [], disks }, platform);
   for (const { component } of disks) ok(`${component}: its disk is full`);
 }
 
-/** Ends every fault of links and disks, whoever made it. */
+/** Removes all link and disk faults, regardless of their owner. */
 export async function chaosHeal(spec: ClusterSpec): Promise<void> {
   const platform = toolPlatform();
   const before = (await askFaults(spec.name, null, platform)).table;
-  await change(spec, { kind: "heal", owner: null }, platform);
+  await applyFaultChange(spec, { kind: "heal", owner: null }, platform);
   const lines = describeFaults(before);
   for (const line of lines) ok(`healed: ${line}`);
   if (lines.length === 0) ok("nothing was broken");
-  if (before.disks.length > 0 && spec.store === undefined) await endNoSpace(spec, platform);
+  if (before.disks.length > 0 && spec.store === undefined) await clearNoSpaceAlarms(spec, platform);
 }
 
 /**
  * Clears the store's NOSPACE alarm after disk space was freed. If the store cannot be reached the alarm stays, and
  * `etcdctl alarm disarm` clears it later.
  */
-async function endNoSpace(spec: ClusterSpec, platform: Platform): Promise<void> {
-  // Loaded here: no other command of these has need of the store's client.
+async function clearNoSpaceAlarms(spec: ClusterSpec, platform: Platform): Promise<void> {
+  // Imported lazily, because no other command in this file needs the store client.
   const [{ withStore }, { StoreError }] = await Promise.all([
     import("../cluster/operations/reshape/mod.ts"),
     import("../store/mod.ts"),
@@ -76,7 +76,7 @@ async function endNoSpace(spec: ClusterSpec, platform: Platform): Promise<void> 
   }
 }
 
-async function change(spec: ClusterSpec, wanted: FaultChange, platform: Platform): Promise<void> {
+async function applyFaultChange(spec: ClusterSpec, wanted: FaultChange, platform: Platform): Promise<void> {
   const { silent } = await askFaults(spec.name, wanted, platform);
   if (silent.length > 0) note(`not yet known to ${silent.join(", ")} (paused, or very busy)`);
 }

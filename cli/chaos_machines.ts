@@ -1,4 +1,4 @@
-/** `chaos run machine-loss`: where its machines live, and how they go again. */
+/** Creates and removes the network namespaces that serve as machines in `chaos run machine-loss`. */
 import { resolve } from "node:path";
 import { failedError, findOnPath, onSignals } from "../cluster/system/mod.ts";
 import { denoRun, ensureHome, ownProgram } from "../cluster/directory/mod.ts";
@@ -6,7 +6,7 @@ import { engineFlags } from "../cluster/model/mod.ts";
 import { Network, removeMachines } from "../experiments/machines.ts";
 import { note } from "./output.ts";
 
-/** Set in the process that runs the experiment, to the network namespace of the command that started it. */
+/** The environment variable that passes the parent command's network namespace to the experiment's process. */
 const outerNetworkVariable = "SAUROPOD_OUTER_NETWORK";
 
 function ownNetwork(): string {
@@ -14,9 +14,9 @@ function ownNetwork(): string {
 }
 
 /**
- * Runs this command line again in a new network namespace, so that the host's network is never touched. That process has
- * a session of its own, and cleans up when its standard input closes: also when this one, or its group, is killed.
- * @returns its exit code; null if this is that process
+ * Re-executes this command in a new network namespace, so that the host's network is never touched. The child has its
+ * own session and cleans up when its stdin closes, even if the parent or its process group is killed.
+ * @returns the child's exit code, or null when called in the child
  */
 export async function reexecInOwnNetwork(): Promise<number | null> {
   if (Deno.build.os !== "linux" || Deno.uid() !== 0) {
@@ -46,7 +46,7 @@ export async function reexecInOwnNetwork(): Promise<number | null> {
 
 /** Locks the machines' directory, and removes what a run that was killed has left there. @throws CliError */
 async function claimDirectory(): Promise<{ directory: string; lock: Deno.FsFile }> {
-  // No cluster can have that name.
+  // The leading dot keeps this from colliding with a cluster name.
   const directory = resolve(await ensureHome(), ".machine-loss");
   const lock = await Deno.open(`${directory}.lock`, { create: true, write: true, mode: 0o600 });
   if (!await lock.tryLock(true)) throw failedError("Another machine-loss experiment is running, or still cleaning up");

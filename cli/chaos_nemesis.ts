@@ -10,7 +10,7 @@ export interface ChaosNemesisOptions
   readonly forMs: number;
 }
 
-/** Random faults over a live store for a while, judged as it goes. @return the exit code */
+/** Injects random faults into a live store while checking its consistency. @return the exit code */
 export async function chaosNemesis(options: ChaosNemesisOptions): Promise<number> {
   const platform = toolPlatform();
   const jsonPath = absolute(options.json);

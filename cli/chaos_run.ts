@@ -24,35 +24,35 @@ export interface ChaosRunOptions {
   readonly repeat: number;
   readonly rate: number;
   readonly seed: number | undefined;
-  /** The timers of the temporary cluster that is made when none is running. */
+  /** The timer profile of the temporary cluster that is created if the named one does not exist. */
   readonly timers: TimerProfile;
-  /** Through the API, as users do, or the store's own protocol, as apiservers do. */
+  /** Selects whether the workload uses the Kubernetes API or the store's own protocol. */
   readonly on: "api" | "store";
-  /** Test-only: what is wrong with the store. */
+  /** A deliberate bug to enable in the store. For tests only. */
   readonly bug: StoreBug | undefined;
   readonly output: "text" | "json";
-  /** Where the HTML report goes. */
+  /** The path of the HTML report. */
   readonly report: string | undefined;
-  /** Where the JSON report goes besides. */
+  /** The path of an additional JSON report. */
   readonly json: string | undefined;
-  /** A peer store that is put through the same experiment. */
+  /** Another store to run the same experiment against, for comparison. */
   readonly against: "etcd" | undefined;
 }
 
 const upWaitMs = 90_000;
 
-/** Breaks a cluster on purpose and judges what its clients saw. @return the exit code */
+/** Injects faults into a cluster and checks the history that its clients observed. @return the exit code */
 export async function chaosRun(options: ChaosRunOptions): Promise<number> {
   checkOptions(options);
   const code = options.scenario === "machine-loss" ? await reexecInOwnNetwork() : null;
   if (code !== null) return code;
   const platform = toolPlatform();
-  // The store's experiments move into the cluster's directory.
+  // The paths are resolved first, because store experiments change the working directory.
   const paths = { html: absolute(options.report), json: absolute(options.json) };
   return await interruptible(async (signal) => {
     const seed = options.seed ?? platform.random.int(2 ** 31);
-    const ours = await onOurs(options, seed, signal);
-    const theirs = options.against === undefined ? [] : await onEtcd(options, seed, signal);
+    const ours = await runOnSauropod(options, seed, signal);
+    const theirs = options.against === undefined ? [] : await runOnEtcd(options, seed, signal);
     const report = analyse(ours);
     const comparison = compare([report, ...theirs.map((recording) => analyse(recording))]);
     const result = theirs.length === 0 ? report : comparison;
@@ -68,7 +68,7 @@ export async function chaosRun(options: ChaosRunOptions): Promise<number> {
   });
 }
 
-async function onOurs(options: ChaosRunOptions, seed: number, signal: AbortSignal): Promise<Recording> {
+async function runOnSauropod(options: ChaosRunOptions, seed: number, signal: AbortSignal): Promise<Recording> {
   const platform = toolPlatform();
   if (options.scenario === "machine-loss") {
     return await withNetwork(signal, async (network) => {
@@ -83,8 +83,8 @@ async function onOurs(options: ChaosRunOptions, seed: number, signal: AbortSigna
   return await experimentOn(subject, options, seed, signal, platform);
 }
 
-/** The same with Debian's etcd, at its own timers and at ours; nothing, and a word why, where there is none. */
-async function onEtcd(options: ChaosRunOptions, seed: number, signal: AbortSignal): Promise<Recording[]> {
+/** Runs the experiment on etcd, with its default timers and with ours. Prints a note if etcd is not installed. */
+async function runOnEtcd(options: ChaosRunOptions, seed: number, signal: AbortSignal): Promise<Recording[]> {
   const platform = toolPlatform();
   const version = await etcdVersion();
   if (version === null) {
@@ -122,7 +122,7 @@ async function experimentOn(
   }, platform);
 }
 
-/** Runs `body` with a signal that Ctrl-C and SIGTERM abort; waits for it, so that it can heal what it broke. */
+/** Runs `body` with a signal that Ctrl-C or SIGTERM aborts, and always awaits it so that it can undo its faults. */
 export async function interruptible(body: (signal: AbortSignal) => Promise<number>): Promise<number> {
   const stop = new AbortController();
   using _signals = onSignals(() => {
@@ -146,8 +146,8 @@ function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {
 }
 
 /**
- * The cluster of that name, or a temporary one that goes with the returned handle.
- * @throws CliError when there is one of that name that was not made for what is asked
+ * Returns the named cluster or, if there is none, a temporary cluster that is removed on disposal.
+ * @throws CliError if the named cluster does not support the experiment
  */
 export async function borrowCluster(
   options: Pick<ChaosRunOptions, "name" | "on" | "bug" | "timers"> & { readonly scenario: string },
@@ -180,7 +180,7 @@ export async function borrowCluster(
   return { spec, [Symbol.asyncDispose]: async () => void await removeCluster(name, platform) };
 }
 
-/** @throws CliError (exit code 2) when the experiment cannot be made on that cluster */
+/** @throws CliError (exit code 2) if the cluster does not support the experiment */
 export function checkMadeFor(
   spec: ClusterSpec,
   { on, bug, scenario }: Pick<ChaosRunOptions, "on" | "bug"> & { readonly scenario: string },

@@ -4,14 +4,14 @@ const barCells = 10;
 const heights = "▁▂▃▄▅▆▇█";
 const sparkCells = 20;
 
-/** `███░░░░░░░  31%`; "" of nothing. */
+/** Renders a usage bar such as `███░░░░░░░  31%`. Returns "" if the total is not positive. */
 export function bar(used: number, of: number): string {
   if (!(of > 0)) return "";
   const filled = Math.min(barCells, Math.round(barCells * used / of));
   return `${"█".repeat(filled).padEnd(barCells, "░")} ${String(Math.round(100 * used / of)).padStart(3)}%`;
 }
 
-/** The last values, each as high as its part of the largest. */
+/** Renders the most recent values as a sparkline, scaled to the largest of them. */
 export function sparkline(values: readonly number[]): string {
   const last = values.slice(-sparkCells);
   const peak = Math.max(...last) || 1;

@@ -18,7 +18,7 @@ import { dataDirectory, layout, requireSpec } from "../cluster/directory/mod.ts"
 import { readBounded, readTextIfPresent, readUserBytes, writeTextAtomic } from "../cluster/system/mod.ts";
 import { note, print } from "./output.ts";
 
-/** `cluster up -f` and `cluster config`: what a cluster is to be, and who says so. */
+/** Implements `cluster up -f` and `cluster config`, which resolve the settings and track the source of each. */
 
 /** Merges the flags, the environment and the configuration file. */
 export async function configured(
@@ -28,13 +28,13 @@ export async function configured(
   file: string | undefined,
 ): Promise<ConfigurationRecord> {
   const configuration = file === undefined ? null : await readFile(file, fields);
-  for (const line of configuration?.notes ?? []) note(`${shown(file)}, ${line}`);
-  const resolved = resolve(fields, given, sources, configuration && { file: shown(file), configuration });
+  for (const line of configuration?.notes ?? []) note(`${displayName(file)}, ${line}`);
+  const resolved = resolve(fields, given, sources, configuration && { file: displayName(file), configuration });
   const { nodes, ports, images, manifests } = configuration ?? noExtras;
   return { ...resolved, extras: { nodes: alignNodes(nodes, countsOf(resolved)), ports, images, manifests } };
 }
 
-function shown(file: string | undefined): string {
+function displayName(file: string | undefined): string {
   return file === undefined || file === "-" ? "standard input" : file;
 }
 
@@ -43,21 +43,21 @@ function countsOf({ values }: Resolved): { workers: number; hollowNodes: number 
 }
 
 async function readFile(file: string, fields: Flags): Promise<Configuration> {
-  const bytes = await (file === "-" ? readBounded(Deno.stdin.readable, shown(file)) : readUserBytes(file));
-  return readConfiguration(bytes, shown(file), fields);
+  const bytes = await (file === "-" ? readBounded(Deno.stdin.readable, displayName(file)) : readUserBytes(file));
+  return readConfiguration(bytes, displayName(file), fields);
 }
 
-/** Keeps what a new cluster was made of, for {@linkcode view}. */
+/** Saves the configuration that a new cluster was created with, for {@linkcode view}. */
 export async function keepRecord(name: string, record: ConfigurationRecord): Promise<void> {
   await writeTextAtomic(`${dataDirectory(name)}/${layout.configuration}`, encodeRecord(record));
 }
 
-/** `cluster config schema` */
+/** Implements `cluster config schema`. */
 export function printSchema(fields: Flags): void {
   print(JSON.stringify(schemaOf(fields), null, 2));
 }
 
-/** `cluster config view`: of a file, what `up` would take; else of a cluster, what is in force. */
+/** Implements `cluster config view`: prints the settings that a file resolves to, or those a cluster is using. */
 export async function view(
   fields: Flags,
   source: { readonly record: ConfigurationRecord } | { readonly name: string },
@@ -65,13 +65,13 @@ export async function view(
 ): Promise<void> {
   const spec = "name" in source ? await requireSpec(source.name) : null;
   const record = "record" in source ? source.record : await readRecord(source.name);
-  const values = shownValues(fields, record, spec === null ? {} : factsOf(spec));
+  const values = shownValues(fields, record, spec === null ? {} : effectiveSettings(spec));
   const { nodes } = record.extras;
   const extras: ClusterExtras = { ...record.extras, nodes: alignNodes(nodes, spec ?? countsOf(record)) };
-  print(output === "json" ? JSON.stringify({ ...values, ...beside(extras) }, null, 2) : viewOf(values, extras));
+  print(output === "json" ? JSON.stringify({ ...values, ...nonEmptyExtras(extras) }, null, 2) : viewOf(values, extras));
 }
 
-function beside(extras: ClusterExtras): Partial<ClusterExtras> {
+function nonEmptyExtras(extras: ClusterExtras): Partial<ClusterExtras> {
   return Object.fromEntries(Object.entries(extras).filter(([, list]) => list.length > 0));
 }
 
@@ -80,8 +80,8 @@ async function readRecord(name: string): Promise<ConfigurationRecord> {
   return text === null ? emptyRecord : decodeRecord(text);
 }
 
-/** Returns the settings that can differ from what `up` was given, because they were left open or have changed since. */
-function factsOf(spec: ClusterSpec): Record<string, unknown> {
+/** Returns the settings that can differ from the input of `up`, because they were defaulted or changed later. */
+function effectiveSettings(spec: ClusterSpec): Record<string, unknown> {
   const { name, controlPlanes, workers, hollowNodes, runtime, timers, port, registryPort, addOns } = spec;
   const addons = addOns ?? ["none"];
   return { name, controlPlanes, workers, hollowNodes, runtime, timers, port, registry: registryPort, addons };

@@ -14,36 +14,36 @@ import { withImages } from "./image.ts";
 import { ok, print } from "./output.ts";
 import { printable } from "./printable.ts";
 
-/** `cluster container`: the read-write layer of a pod's container. */
+/** Implements `cluster container`, which inspects and commits a container's writable layer. */
 
-interface Asked {
+interface ContainerRef {
   readonly pod: string;
   readonly namespace: string;
   readonly container: string | undefined;
 }
 
-export async function diff(spec: ClusterSpec, asked: Asked): Promise<void> {
-  const written = await find(spec, asked);
+export async function diff(spec: ClusterSpec, target: ContainerRef): Promise<void> {
+  const writableLayer = await find(spec, target);
   const archives = await loadArchives();
-  const changes = await withImages((images) => writtenChanges(written, { images, archives }));
+  const changes = await withImages((images) => writtenChanges(writableLayer, { images, archives }));
   for (const { kind, path } of changes) print(`${kind} ${printable(path)}`);
 }
 
 export async function commit(
   spec: ClusterSpec,
-  { image, ...asked }: Asked & { readonly image: string },
+  { image, ...asked }: ContainerRef & { readonly image: string },
 ): Promise<void> {
   const name = parseImage(image);
   if (name === null || name.digest !== "") throw usageError(`Invalid image name "${image}"`);
-  const written = await find(spec, asked);
+  const writableLayer = await find(spec, asked);
   const archives = await loadArchives();
   const made = { name: fullName(name), createdBy: `container commit ${asked.pod}`, now: Date.now() };
-  const { id } = await withImages((images) => commitWritten(written, made, { images, archives }));
+  const { id } = await withImages((images) => commitWritten(writableLayer, made, { images, archives }));
   ok(`Made ${image} of ${asked.namespace}/${asked.pod}`);
   print(id);
 }
 
-async function find(spec: ClusterSpec, { pod: name, namespace, container }: Asked): Promise<Written> {
+async function find(spec: ClusterSpec, { pod: name, namespace, container }: ContainerRef): Promise<Written> {
   if (!runtimeOf(spec).managesContainers) {
     throw usageError(`Containers of the ${spec.runtime} runtime have no layer of their own`);
   }
@@ -56,7 +56,10 @@ async function find(spec: ClusterSpec, { pod: name, namespace, container }: Aske
   const wanted = container ?? names[0] ?? "";
   if (!names.includes(wanted)) throw usageError(`Pod ${name} has no container "${wanted}": it has ${names.join(", ")}`);
   const kubelet = `${dataDirectory(spec.name)}/data/kubelet-${pod.spec?.nodeName}`;
-  const written = await findWritten(platform.disk, kubelet, { podUid: pod.metadata?.uid ?? "", container: wanted });
-  if (written !== null) return written;
+  const writableLayer = await findWritten(platform.disk, kubelet, {
+    podUid: pod.metadata?.uid ?? "",
+    container: wanted,
+  });
+  if (writableLayer !== null) return writableLayer;
   throw notReadyError(`Container ${wanted} of pod ${name} has not been started`);
 }

@@ -7,7 +7,7 @@ import { type ClusterSpec, dnsServiceAddress } from "../cluster/model/mod.ts";
 import { note, print } from "./output.ts";
 import { printable } from "./printable.ts";
 
-/** `cluster dns NAME`: prints what a pod of `namespace` would be answered. */
+/** Implements `cluster dns NAME`: prints the DNS response that a pod in `namespace` would get. */
 export async function askDns(
   spec: ClusterSpec,
   { domain, namespace, type }: { domain: string; namespace: string; type: string | undefined },

@@ -12,7 +12,7 @@ import { toolPlatform } from "../cluster/host/access/mod.ts";
 import type { UpRequest } from "../cluster/operations/lifecycle/mod.ts";
 import { print, progress, table } from "./output.ts";
 
-/** `cluster doctor`: what this machine lacks, and the command that brings it. */
+/** Implements `cluster doctor`: lists missing prerequisites and the commands that fix them. */
 export async function doctor(runtime: UpRequest["runtime"], output: "text" | "json"): Promise<ExitCode> {
   const platform = toolPlatform();
   const [machine, clusters] = await Promise.all([readMachine(runtime, platform), readClusters(platform)]);
@@ -38,7 +38,7 @@ export async function doctor(runtime: UpRequest["runtime"], output: "text" | "js
   return missing > 0 ? exitCode.notReady : exitCode.ok;
 }
 
-/** The way out stands below what it is for: it is a command to copy. */
+/** Formats the findings as a table. Each fix gets its own line, so that it is easy to copy. */
 export function findingsTable(found: readonly (NamedFinding & { readonly cluster?: string })[]): string {
   return table(
     ["STATE", "OF", "FOUND"],

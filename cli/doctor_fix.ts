@@ -3,7 +3,7 @@ import { accountOf, type ExitCode, exitCode, failedError, findOnPath, sudoCaller
 import { hasSystemd } from "../cluster/host/runtime/mod.ts";
 import { bad, ok, print, progress } from "./output.ts";
 
-/** `cluster doctor --fix`: shows what it would change as root, asks, and changes it. */
+/** Implements `cluster doctor --fix`: shows the changes it would make as root, and applies them if confirmed. */
 export async function fix({ isConfirmed }: { readonly isConfirmed: boolean }): Promise<ExitCode> {
   if (Deno.build.os !== "linux") throw failedError("doctor --fix is for Linux");
   const uid = Deno.uid() ?? 0;

@@ -18,7 +18,7 @@ import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { balancerUrl, type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";
 import { bad, note, ok, print, progress, table } from "./output.ts";
 
-/** Ends a cluster and removes all it made. @param name null: every cluster; one that fails does not spare the others */
+/** Stops and deletes a cluster, or all clusters if `name` is null. One failure does not skip the remaining clusters. */
 export async function down(name: string | null): Promise<void> {
   const platform = toolPlatform();
   const failures: unknown[] = [];
@@ -45,10 +45,10 @@ export async function down(name: string | null): Promise<void> {
   if (failures.length > 0) throw failures[0];
 }
 
-/** Between SIGTERM and SIGKILL for what runs in pods: it has data that outlives the stop. */
+/** The grace period between SIGTERM and SIGKILL for containers, whose data must survive the stop. */
 const containerGraceMs = 3_000;
 
-/** Ends the processes, keeps the data: `start` resumes. */
+/** Stops the cluster's processes and keeps its data, so that `start` can resume it. */
 export async function stop(spec: ClusterSpec): Promise<void> {
   if (runningClustersOf(spec.name).original !== null) requireInPlace(spec.name);
   await stopCluster(spec.name, containerGraceMs, toolPlatform());
@@ -59,7 +59,7 @@ export async function stop(spec: ClusterSpec): Promise<void> {
 interface ListedCluster {
   readonly name: string;
   readonly state: "Ready" | "NotReady" | "Stopped";
-  /** On this machine: 0 where it has joined as a worker. */
+  /** The number of control planes on this machine, which is 0 if it joined as a worker. */
   readonly controlPlanes: number;
   readonly workers: number;
   readonly runtime: string;

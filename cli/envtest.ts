@@ -42,7 +42,7 @@ async function runSuite(program: string, args: readonly string[], assets: Assets
   return code;
 }
 
-/** Few suites call kubectl, so without one on the PATH it is downloaded only at its first use. */
+/** Returns a shell expression for kubectl's path. If it is not on the PATH, it is downloaded on first use. */
 async function kubectlExpression(directory: string): Promise<string> {
   const installed = await findOnPath("kubectl");
   const isStandIn = installed !== null &&

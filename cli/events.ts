@@ -19,17 +19,17 @@ export interface EventsOptions {
 }
 
 const apiTimeoutMs = 2_000;
-const lookMs = 250;
+const pollIntervalMs = 250;
 /** The width of the timeline when the terminal's is unknown. */
-const usualColumns = 100;
+const defaultColumns = 100;
 
-/** `cluster events`: the logs of all components and the API's Events, in the order in which it all happened. */
+/** Implements `cluster events`: merges component logs and Kubernetes Events in chronological order. */
 export async function events(spec: ClusterSpec, options: EventsOptions): Promise<void> {
   const platform = toolPlatform();
   const logs = followLogs(spec);
   const api = followApi(spec, platform);
-  const answers = await Promise.race([api.synced.then(() => true), platform.timers.sleep(apiTimeoutMs)]);
-  if (answers !== true) {
+  const isApiReachable = await Promise.race([api.synced.then(() => true), platform.timers.sleep(apiTimeoutMs)]);
+  if (isApiReachable !== true) {
     note("The API does not respond, so Kubernetes Events are not included");
   }
   const after = platform.clock.now() - options.sinceMs;
@@ -37,23 +37,23 @@ export async function events(spec: ClusterSpec, options: EventsOptions): Promise
   const next = async () => [...await logged(), ...api.next()].filter(({ at }) => at >= after).sort(byTime);
   show(await next(), options);
   while (options.watch) {
-    await platform.timers.sleep(lookMs);
-    const happened = await next();
-    if (options.output === "json") show(happened, options);
-    else for (const each of happened) print(rowOf(each).join("   "));
+    await platform.timers.sleep(pollIntervalMs);
+    const entries = await next();
+    if (options.output === "json") show(entries, options);
+    else for (const each of entries) print(rowOf(each).join("   "));
   }
   api.stop();
 }
 
-function show(happened: readonly TimelineEvent[], { output, timeline, watch }: EventsOptions): void {
+function show(entries: readonly TimelineEvent[], { output, timeline, watch }: EventsOptions): void {
   if (output === "json") {
     // A watch never ends, so it prints one JSON object a line instead of an array.
-    if (watch) return happened.forEach((each) => print(JSON.stringify(asJson(each))));
-    return print(JSON.stringify(happened.map(asJson), null, 2));
+    if (watch) return entries.forEach((each) => print(JSON.stringify(asJson(each))));
+    return print(JSON.stringify(entries.map(asJson), null, 2));
   }
-  if (happened.length === 0) return watch ? undefined : note("Nothing happened");
-  if (timeline) return drawTimeLine(happened, columnsOfTerminal(happened)).forEach((line) => print(printable(line)));
-  print(table(["TIME", "KIND", "OF", "WHAT"], happened.map(rowOf)));
+  if (entries.length === 0) return watch ? undefined : note("Nothing happened");
+  if (timeline) return drawTimeLine(entries, columnsOfTerminal(entries)).forEach((line) => print(printable(line)));
+  print(table(["TIME", "KIND", "OF", "WHAT"], entries.map(rowOf)));
 }
 
 function asJson({ at, ...rest }: TimelineEvent) {
@@ -64,13 +64,13 @@ function rowOf({ at, kind, source, says }: TimelineEvent): string[] {
   return [new Date(at).toISOString(), kind, source, says].map(printable);
 }
 
-function columnsOfTerminal(happened: readonly TimelineEvent[]): number {
-  const names = Math.max(...happened.map(({ source }) => source.length)) + 2;
-  const columns = Deno.stdout.isTerminal() ? Deno.consoleSize().columns : usualColumns;
+function columnsOfTerminal(entries: readonly TimelineEvent[]): number {
+  const names = Math.max(...entries.map(({ source }) => source.length)) + 2;
+  const columns = Deno.stdout.isTerminal() ? Deno.consoleSize().columns : defaultColumns;
   return Math.max(20, columns - names);
 }
 
-/** `next` gives the API's Events since its last call. */
+/** Watches Kubernetes Events. The returned `next` yields those received since its previous call. */
 function followApi(spec: ClusterSpec, platform: Platform) {
   const found: TimelineEvent[] = [];
   const informer = createInformer<CoreV1Event>(adminClient(spec, platform), eventResource, {}, platform);
@@ -79,7 +79,7 @@ function followApi(spec: ClusterSpec, platform: Platform) {
     if (happening !== null) found.push(happening);
   };
   informer.subscribe({ added: add, updated: (_, event) => add(event) });
-  // A worker may not read them.
+  // A worker is not authorized to read Events.
   if (!isWorkerOnly(spec)) informer.start();
   return {
     synced: isWorkerOnly(spec) ? Promise.resolve() : informer.synced,

@@ -34,7 +34,7 @@ export const waitFlag = {
   default: defaultWaitMs,
   defaultText: "60s",
 } as const satisfies Flag;
-/** `--wait` of verbs that wait for no readiness. */
+/** The `--wait` flag for commands that do not wait for readiness. It only scales their timeouts. */
 export const stretchFlag = {
   ...waitFlag,
   help: "on a slow machine, a value above 60s extends every timeout in proportion",
@@ -50,7 +50,7 @@ export const forceFlag = {
   help: "also delete pods that have no controller, or that a PodDisruptionBudget protects",
 } as const satisfies Flag;
 
-/** etcd's flags for the store of a cluster that is made. */
+/** The etcd-compatible flags that configure a new cluster's store. */
 export const storeFlags = {
   autoCompactionMode: {
     value: "<mode>",
@@ -71,11 +71,11 @@ export const storeFlags = {
   },
 } as const satisfies Flags;
 
-/** Lets each flag be said by a variable too: `SAUROPOD_CONTROL_PLANES`. */
+/** Gives each flag an environment variable, such as `SAUROPOD_CONTROL_PLANES`. */
 export function withVariables<const F extends Flags>(flags: F): F {
   const variable = (name: string) => `SAUROPOD_${dashed(name).replaceAll("-", "_").toUpperCase()}`;
   const entries = Object.entries(flags).map(([name, flag]) => [name, { variable: variable(name), ...flag }]);
-  return Object.fromEntries(entries); // The types of the flags stay: none speaks of the variable.
+  return Object.fromEntries(entries); // The added property does not change the flags' value types.
 }
 
 /** Picks the values of {@linkcode storeFlags} from the parsed flags. */

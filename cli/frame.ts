@@ -21,7 +21,7 @@ const cluster = {
   summary: "A highly available Kubernetes-compatible cluster on this machine.",
 };
 
-/** Parses the command line by the definitions of `verbs`, runs the one it names, and says what went wrong. @return the exit code */
+/** Parses the command line, runs the selected verb and prints any error. @return the exit code */
 export async function runVerb(
   verbs: readonly (Verb | VerbGroup)[],
   args: readonly string[],
@@ -41,7 +41,7 @@ export async function runVerb(
   };
   for (const each of verbs) add(root, each, undefined);
   try {
-    await root.parseAsync(asTyped(args, verbs), { from: "user" });
+    await root.parseAsync(repairPastedArgs(args, verbs), { from: "user" });
     return status ?? exitCode.ok;
   } catch (error) {
     return explain(error);
@@ -66,7 +66,9 @@ function declare(command: Command, verb: Verb, run: Verb["run"]): void {
   });
 }
 
-/** Returns the values that an action gets when no flag is given. @throws CliError for a variable that is no good */
+/**
+ * Returns the values that an action gets when no flag is given. @throws CliError if an environment variable is invalid
+ */
 export function defaultsOf(flags: Flags): { readonly given: Record<string, unknown>; readonly sources: Sources } {
   const given = Object.fromEntries(
     Object.entries(flags).map(([name, flag]) => [name, flag.value === undefined ? false : flag.default]),
@@ -74,7 +76,7 @@ export function defaultsOf(flags: Flags): { readonly given: Record<string, unkno
   return { given, sources: readVariables(flags, [], given) };
 }
 
-/** Puts what the environment says into the place of flags that were not given. @throws CliError in the variable's name */
+/** Fills in unset flags from their environment variables. @throws CliError naming the invalid variable */
 function readVariables(
   flags: Flags,
   flagged: readonly string[],
@@ -95,16 +97,16 @@ function readVariables(
   return read;
 }
 
-/** Undoes what chats do to commands that are copied from them. What follows `--`, or goes to another program, stays. */
-function asTyped(args: readonly string[], verbs: readonly (Verb | VerbGroup)[]): string[] {
+/** Repairs spaces and dashes that chat apps mangle in pasted commands. Pass-through arguments are left unchanged. */
+function repairPastedArgs(args: readonly string[], verbs: readonly (Verb | VerbGroup)[]): string[] {
   if (verbs.some((each) => each.name === args[0] && "passesThrough" in each && each.passesThrough)) return [...args];
   const end = args.indexOf("--");
   const own = end < 0 ? args : args.slice(0, end);
   return [...own.flatMap(parted).map(withPlainDashes), ...args.slice(own.length)];
 }
 
-/** commander's sentence names the flag before the reason. */
-function told(read: () => unknown): unknown {
+/** Converts a ValueError to commander's error type, so that the message names the flag. */
+function withArgumentErrors(read: () => unknown): unknown {
   try {
     return read();
   } catch (error) {
@@ -119,7 +121,7 @@ function optionOf(name: string, flag: Flag): Option {
   const option = new Option(flag.short === undefined ? long : `${flag.short}, ${long}`, help);
   if (flag.value === undefined) return option.default(false);
   if (flag.choices !== undefined) option.choices(flag.choices);
-  option.argParser((text: string, before: unknown) => told(() => readValue(flag, text, before)));
+  option.argParser((text: string, before: unknown) => withArgumentErrors(() => readValue(flag, text, before)));
   if (flag.default !== undefined || flag.defaultText !== undefined) option.default(flag.default, flag.defaultText);
   return option.makeOptionMandatory(flag.required === true);
 }
@@ -132,7 +134,7 @@ function positionalOf(name: string, { help, choices, parse, optional, many }: Ar
   const read = (text: string) => readValue({ value: name, ...omitUndefined({ choices, parse }) }, text);
   // A repeated argument is parsed one value at a time, and appended to the earlier ones.
   return positional.argParser((text: string, before: unknown) =>
-    told(() => many === true ? [...Array.isArray(before) ? before : [], read(text)] : read(text))
+    withArgumentErrors(() => many === true ? [...Array.isArray(before) ? before : [], read(text)] : read(text))
   );
 }
 
@@ -142,7 +144,7 @@ function helpFooter({ examples, notes }: Verb): string {
 }
 
 function explain(error: unknown): number {
-  // commander has printed its own sentence; help ends with 0.
+  // commander has already printed its message. Its exit code is 0 after `--help`.
   if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode.ok : exitCode.usage;
   if (error instanceof CliError) {
     bad(error.message);

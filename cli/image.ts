@@ -5,7 +5,7 @@ import { openImageStore } from "../cluster/host/images/mod.ts";
 import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { ok, print, progressLine, table } from "./output.ts";
 
-/** `cluster image`: the images of this machine's user, which every cluster's containers are started from. */
+/** Implements `cluster image`, which manages the per-user image store that all clusters share. */
 
 type Output = "text" | "json";
 
@@ -72,7 +72,7 @@ export async function ls(output: Output, all: boolean): Promise<void> {
   const images = (await withImages((store) => store.list())).filter(({ names }) => all || names.length > 0);
   images.sort((a, b) => nameOf(a) < nameOf(b) ? -1 : 1);
   if (output === "json") return print(JSON.stringify(images, null, 2));
-  // A row for each name, as `docker images` has it.
+  // Print one row per name, as `docker images` does.
   const rows = images.flatMap((image) =>
     namesOf(image).map((name) => [name, short(image.id), size(image.sizeBytes), age(image.lastUsedAtMs)])
   );
@@ -109,7 +109,7 @@ export async function tag(image: string, name: string): Promise<void> {
   ok(`${short(tagged.id)} is ${name}`);
 }
 
-/** As people write it: docker.io goes without saying, a digest only where there is no tag. */
+/** Returns the image's display names, without the docker.io prefix, and with digests only if it has no tag. */
 function nameOf(image: StoredImage): string {
   return namesOf(image).join(", ");
 }

@@ -27,12 +27,12 @@ export interface BuildFlags {
   readonly noCache: boolean;
 }
 
-/** `cluster image build`. */
+/** Implements `cluster image build`. */
 export async function build(directory: string, flags: BuildFlags): Promise<void> {
   const root = await Deno.realPath(directory).catch((cause) => {
     throw usageError(`There is no directory ${directory}`, { cause });
   });
-  const secrets = new Map(await Promise.all((flags.secret ?? []).map(secretOf)));
+  const secrets = new Map(await Promise.all((flags.secret ?? []).map(readSecret)));
   const file = flags.file === "-" ? "standard input" : flags.file ?? `${root}/Dockerfile`;
   const dockerfile = flags.file === "-"
     ? userText(await readBounded(Deno.stdin.readable, file), file)
@@ -63,7 +63,7 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
         dockerfile,
         ignore: ignore ?? "",
         names: flags.tag ?? [],
-        args: new Map((flags.buildArg ?? []).flatMap(argumentOf)),
+        args: new Map((flags.buildArg ?? []).flatMap(parseBuildArg)),
         target: flags.target ?? "",
         noCache: flags.noCache,
         secrets,
@@ -79,15 +79,18 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
   }
 }
 
-/** As docker: without a value it is that of the environment, and where that has none the Dockerfile's default stays. */
-function argumentOf(text: string): [string, string][] {
+/**
+ * Parses `--build-arg` as Docker does: a bare name takes its value from the environment, or keeps the Dockerfile's
+ * default.
+ */
+function parseBuildArg(text: string): [string, string][] {
   const at = text.indexOf("=");
   if (at >= 0) return [[text.slice(0, at), text.slice(at + 1)]];
   return isSet(text) ? [[text, Deno.env.get(text) ?? ""]] : [];
 }
 
-/** As docker: with an id alone, it is the variable of that name, or else the file. */
-async function secretOf(text: string): Promise<[string, Uint8Array]> {
+/** Parses `--secret` as Docker does: a bare id names an environment variable or, if that is unset, a file. */
+async function readSecret(text: string): Promise<[string, Uint8Array]> {
   const { id = "", type, source, src = source, env, ...unknown } = Object.fromEntries(
     text.split(",").map((option) => [option.split("=", 1)[0] ?? "", option.slice(option.indexOf("=") + 1)]),
   );

@@ -32,7 +32,7 @@ export interface JoinOptions {
   readonly retain: boolean;
 }
 
-/** `cluster join`: one line a component, as `up` has it. */
+/** Implements `cluster join`. Like `up`, it prints one progress line per component. */
 export async function join(options: JoinOptions): Promise<void> {
   const startedAt = performance.now();
   const { name, waitMs, retain, nodeName = Deno.hostname().toLowerCase() } = options;
@@ -50,7 +50,7 @@ export async function join(options: JoinOptions): Promise<void> {
   if (machines?.length === 2) note(`${nodeName} has a copy of the data, and votes once a third machine has joined`);
 }
 
-/** The join is complete; this only waits a moment for the promotions that follow it, so as to show their result. */
+/** Waits briefly for the learner promotions that follow a completed join, so that the output reflects them. */
 async function settledMachines(spec: ClusterSpec, platform: Platform): Promise<MachineRow[]> {
   let machines: MachineRow[] = [];
   await poll(platform, { timeoutMs: 15_000, intervalMs: 250 }, async () => {
@@ -82,7 +82,7 @@ function readTarget(options: JoinOptions) {
   return { server, token, hashes, certificateKey };
 }
 
-/** `cluster leave`: what `down` does, but a control plane's files are only deleted once the cluster does without them. */
+/** Implements `cluster leave`. It works like `down`, but first removes a control plane from the cluster. */
 export async function leave(spec: ClusterSpec): Promise<void> {
   const own = ownMachine(spec);
   if (own !== undefined) return await leaveControlPlane(spec, own.name);

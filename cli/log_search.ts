@@ -17,13 +17,13 @@ export interface LogSearch {
   readonly output: "text" | "json";
 }
 
-/** Even the longest lines then fit into an answer. */
+/** A page of this many lines fits in one response even if all have the maximum length. */
 const pageSize = 400;
-/** Lines that are looked through at once, so that catching up does not sort all of them for every page. */
+/** The range of sequence numbers searched per request, so that catching up does not sort the whole backlog. */
 const followWindow = 4_000;
 const pollMs = 250;
 
-/** `cluster logs --query`: the newest stored lines that match, oldest first. */
+/** Implements `cluster logs --query`: prints the newest matching lines, oldest first. */
 export async function searchLogs(spec: ClusterSpec, options: LogSearch): Promise<void> {
   await runningApi(spec);
   const platform = toolPlatform();
@@ -48,8 +48,8 @@ export async function searchLogs(spec: ClusterSpec, options: LogSearch): Promise
   newest.reverse().forEach(show);
   if (newest.length === 0 && !options.follow) note("No lines match");
 
-  // The log is followed by arrival, not by time, because a collector that was down delivers old lines.
-  for (let isAway = false; options.follow;) {
+  // Follow by sequence number rather than timestamp, because a recovered collector delivers old lines.
+  for (let isUnavailable = false; options.follow;) {
     try {
       const until = last + followWindow;
       const found = await matching({ gt: last, lte: until }, { size: pageSize, sort: "_seq_no" });
@@ -57,24 +57,24 @@ export async function searchLogs(spec: ClusterSpec, options: LogSearch): Promise
       last = found.hits.length < pageSize
         ? Math.min(until, found.last)
         : whole(items(dig(found.hits.at(-1), "sort"))[0]);
-      isAway = false;
+      isUnavailable = false;
       if (last < found.last) continue;
     } catch (error) {
-      if (!(error instanceof StoreAway)) throw error;
-      if (!isAway) note("The log store does not respond: waiting for it");
-      isAway = true;
+      if (!(error instanceof LogStoreUnavailableError)) throw error;
+      if (!isUnavailable) note("The log store does not respond: waiting for it");
+      isUnavailable = true;
     }
     await platform.timers.sleep(pollMs);
   }
 }
 
-class StoreAway extends CliError {
+class LogStoreUnavailableError extends CliError {
   constructor(why: string) {
     super(exitCode.notReady, `The log store does not respond: ${why}`, { hint: "deno task cluster addons list" });
   }
 }
 
-/** @return also the arrival of the store's last line */
+/** Runs one search. Returns the hits and the sequence number of the newest line in the log store. */
 async function search(transport: Transport, request: Json): Promise<{ hits: readonly unknown[]; last: number }> {
   const body = utf8(JSON.stringify({ ...request, track_total_hits: false }));
   const init = { method: "POST", headers: { "content-type": "application/json" }, body };
@@ -84,7 +84,7 @@ async function search(transport: Transport, request: Json): Promise<{ hits: read
   if (status === 404) {
     throw notReadyError("This cluster does not store pod logs", { hint: "deno task cluster addons enable logging" });
   }
-  if (status !== 200 && status !== 400) throw new StoreAway(said.trim().slice(0, 200));
+  if (status !== 200 && status !== 400) throw new LogStoreUnavailableError(said.trim().slice(0, 200));
   const answer: unknown = JSON.parse(said);
   if (status === 400) {
     throw usageError(text(dig(answer, "error", "reason")), {

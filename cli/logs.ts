@@ -5,7 +5,7 @@ import { print } from "./output.ts";
 
 const followPollMs = 200;
 
-/** Prints the last lines of one component's log, or of every component's with its name in front. */
+/** Prints the tail of one component's log, or of all logs with the component name as a prefix. */
 export async function logs(
   spec: ClusterSpec,
   options: { component: string | undefined; tail: number; follow: boolean },
@@ -29,7 +29,7 @@ function logNames(spec: ClusterSpec): string[] {
   return ["supervisor", ...processesOf(spec).map(({ name }) => name)];
 }
 
-/** Each call of the result gives the lines that each component has logged since the call before. */
+/** Returns a function that yields the lines each component has logged since the previous call. */
 export function followLogs(spec: ClusterSpec, names = logNames(spec)): () => Promise<[string, string[]][]> {
   const offsets = new Map<string, number>();
   return () =>
@@ -41,7 +41,7 @@ export function followLogs(spec: ClusterSpec, names = logNames(spec)): () => Pro
     }));
 }
 
-/** Whole lines written after `offset`; begins again when the file was cut. */
+/** Reads the complete lines after `offset`, restarting from the beginning if the file was truncated. */
 async function linesAfter(path: string, offset: number): Promise<{ lines: string[]; offset: number }> {
   const bytes = await Deno.readFile(path).catch(() => null);
   if (bytes === null) return { lines: [], offset };

@@ -7,14 +7,14 @@ export interface ManualWords {
   readonly name: string;
   readonly summary: string;
   readonly version: string;
-  /** Paragraphs. */
+  /** The paragraphs of the DESCRIPTION section. */
   readonly description: readonly string[];
   readonly files: readonly (readonly [path: string, what: string])[];
   readonly environment: readonly (readonly [variable: string, what: string])[];
   readonly exitCodes: readonly (readonly [code: string, what: string])[];
 }
 
-/** The manual page of the CLI in man(7)'s macros, made of the definitions that parsing and help are made of. */
+/** Renders the CLI's man(7) page from the same definitions that drive parsing and help. */
 export function manualPage(verbs: readonly (Verb | VerbGroup)[], words: ManualWords): string {
   const { name, summary, version, description, files, environment, exitCodes } = words;
   const listed = (items: ManualWords["files"]) =>
@@ -82,12 +82,12 @@ export function offered(choices: readonly string[] | undefined): string {
   return choices === undefined ? "" : ` (${choices.join(", ")})`;
 }
 
-/** A backslash begins an escape, and a plain dash may become a hyphen that no shell knows. */
+/** Escapes backslashes and dashes for roff, which may render a plain dash as a typographic hyphen. */
 function escaped(text: string): string {
   return text.replaceAll("\\", "\\e").replaceAll("-", "\\-");
 }
 
-/** Text of its own line or lines: one that begins with a dot or a quote would be a request. */
+/** Escapes running text. A line that starts with a dot or quote would otherwise be a roff request. */
 function line(text: string): string {
   return escaped(text).split("\n").map((each) => /^[.']/.test(each) ? `\\&${each}` : each).join("\n");
 }

@@ -12,7 +12,7 @@ import {
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { ok, print, table } from "./output.ts";
 
-/** `cluster member`: who belongs to the store. */
+/** Implements `cluster member`, which manages the store's Raft membership. */
 
 export async function memberList(spec: ClusterSpec, output: "text" | "json"): Promise<void> {
   const members = await listMembers(liveControl(spec.name));

@@ -17,7 +17,7 @@ export interface OpenRequest {
 
 const dialMs = 2_000;
 
-/** `cluster open SERVICE` */
+/** Implements `cluster open SERVICE`. */
 export async function openService(spec: ClusterSpec, request: OpenRequest): Promise<number> {
   const { service: name, namespace } = request;
   const client = await runningApi(spec);
@@ -37,7 +37,7 @@ export async function openService(spec: ClusterSpec, request: OpenRequest): Prom
     print(href);
     if (request.url !== true) startBrowser(href);
   }
-  // The addresses of a rootless cluster mean nothing on this machine, or something else.
+  // A rootless cluster's addresses are inside its network namespace and cannot be dialed from the host.
   const address = isRootless(spec) ? null : await reachableAddress(service, port);
   if (address === null) return await forward(spec, ["-n", namespace, `service/${name}`, `:${port.port}`], show);
   show(address);
@@ -70,7 +70,7 @@ async function requirePod({ service, namespace }: OpenRequest, client: RestClien
   }
 }
 
-/** `host:port`; null where the Service has no address, or the proxies may not listen at its port. */
+/** Returns a `host:port` of the Service that accepts connections, or null if there is none. */
 async function reachableAddress({ spec, status }: Service, { port }: ServicePort): Promise<string | null> {
   const { streams } = toolPlatform().network;
   for (const host of [status?.loadBalancer?.ingress?.[0]?.ip, spec?.clusterIP]) {
@@ -83,7 +83,7 @@ async function reachableAddress({ spec, status }: Service, { port }: ServicePort
   return null;
 }
 
-/** @return kubectl's exit code, 0 when the user ended it */
+/** Runs `kubectl port-forward`. @return its exit code, or 0 if the user interrupted it */
 async function forward(spec: ClusterSpec, args: string[], show: (address: string) => void): Promise<number> {
   const command = ["port-forward", "--address", "127.0.0.1", ...args];
   const { program, env } = await kubectlFor(spec);
@@ -110,7 +110,7 @@ export function startBrowser(url: string): void {
       const quiet = { stdin: "null", stdout: "null", stderr: "null" } as const;
       return new Deno.Command(program, { args: [url], detached: true, ...quiet }).spawn().unref();
     } catch {
-      // Not on this machine.
+      // This program is not installed, so try the next one.
     }
   }
   note("found no browser: set BROWSER, or open the address yourself");

@@ -4,15 +4,15 @@ import { ownCommand, withOwnCommand } from "./own_name.ts";
 import { printable } from "./printable.ts";
 
 /**
- * The only way from the CLI to a terminal. Any text may hold somebody else's (object fields, file names, logs), so every
- * control character but line feed and tab is escaped here; escape sequences come from this file alone.
- * Data goes to stdout, progress and errors to stderr. Colour only on a terminal, and never colour alone.
+ * All terminal output of the CLI goes through this module. Text may be untrusted (object fields, file names, logs), so
+ * every control character except line feed and tab is escaped. Data goes to stdout, progress and errors to stderr.
+ * Colour is used only on a terminal, and never as the only cue.
  */
 
 const encoder = new TextEncoder();
 const command = ownCommand();
 
-/** Set by `kind --quiet`, for the commands that it starts too: nothing is written to stderr. */
+/** Suppresses all stderr output. `kind --quiet` sets it, and its subprocesses inherit it. */
 export const quietVariable = "SAUROPOD_QUIET";
 
 function writeText(stream: { writeSync(bytes: Uint8Array): number }, text: string): void {
@@ -20,41 +20,41 @@ function writeText(stream: { writeSync(bytes: Uint8Array): number }, text: strin
   try {
     writeAll(stream, encoder.encode(text));
   } catch (error) {
-    // `cluster status | head` closes the pipe early: not worth a word.
+    // A closed pipe, as in `cluster status | head`, is not an error.
     if (!(error instanceof Deno.errors.BrokenPipe)) throw error;
   }
 }
 
-function safe(text: string): string {
+function sanitize(text: string): string {
   return withOwnCommand(text, command).split("\n").map(printable).join("\n");
 }
 
-/** A value that may hold line feeds, and must not forge a line, goes through `printable` first; `table` does that. */
+/** Prints to stdout. Pass untrusted values through `printable` first, so that their line feeds cannot forge lines. */
 export function print(text: string): void {
-  writeText(Deno.stdout, safe(text) + "\n");
+  writeText(Deno.stdout, sanitize(text) + "\n");
 }
 
 export function progress(text: string): void {
-  writeText(Deno.stderr, safe(text) + "\n");
+  writeText(Deno.stderr, sanitize(text) + "\n");
 }
 
-/** Home, draw over what is there, clear the rest: no flicker. */
+/** Redraws the screen in place instead of clearing it first, which would flicker. */
 export function redraw(lines: readonly string[]): void {
-  const text = safe(lines.join("\n"));
+  const text = sanitize(lines.join("\n"));
   writeText(
     Deno.stdout,
     (Deno.stdout.isTerminal() ? `\x1b[H${text.replaceAll("\n", "\x1b[K\n")}\x1b[K\x1b[J` : text) + "\n",
   );
 }
 
-/** One line that is written over, ten times a second at most; nothing unless stderr is a terminal. */
+/** Returns a status line that updates in place, at most ten times a second, and only if stderr is a terminal. */
 export function progressLine(): { show(text: string): void; clear(): void } {
-  const isSeen = Deno.stderr.isTerminal();
+  const isTerminal = Deno.stderr.isTerminal();
   let [shownAtMs, isShown] = [0, false];
   const write = (text: string) => writeText(Deno.stderr, `\r\x1b[K${printable(text)}`);
   return {
     show(text) {
-      if (!isSeen || performance.now() - shownAtMs < 100) return;
+      if (!isTerminal || performance.now() - shownAtMs < 100) return;
       [shownAtMs, isShown] = [performance.now(), true];
       write(`   ${text}`);
     },
@@ -62,7 +62,7 @@ export function progressLine(): { show(text: string): void; clear(): void } {
   };
 }
 
-/** Passes another program's output to stderr as it comes: without its colours and cursor movements, and else escaped. */
+/** Streams a subprocess's output to stderr, stripping ANSI sequences and escaping other control characters. */
 export function programOutput(write = (text: string) => writeText(Deno.stderr, text)): (bytes: Uint8Array) => void {
   const decoder = new TextDecoder();
   return (bytes) => {
@@ -82,18 +82,18 @@ function paint(code: number, text: string): string {
 }
 
 export function ok(text: string): void {
-  writeText(Deno.stderr, ` ${paint(32, "✔")} ${safe(text)}\n`);
+  writeText(Deno.stderr, ` ${paint(32, "✔")} ${sanitize(text)}\n`);
 }
 
 export function bad(text: string): void {
-  writeText(Deno.stderr, ` ${paint(31, "✖")} ${safe(text)}\n`);
+  writeText(Deno.stderr, ` ${paint(31, "✖")} ${sanitize(text)}\n`);
 }
 
 export function note(text: string): void {
   progress(`   ${text}`);
 }
 
-/** kubectl's table: upper-case headers, columns three spaces apart, no trailing blanks. */
+/** Formats a table as kubectl does: columns three spaces apart, with no trailing whitespace. */
 export function table(headers: readonly string[], given: readonly (readonly string[])[]): string {
   return alignColumns([headers, ...given.map((row) => row.map(printable))]).join("\n");
 }

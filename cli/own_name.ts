@@ -3,25 +3,25 @@ import { isCompiled } from "../platform/program/mod.ts";
 /** The npm package's launcher sets this variable to the command by which it was started. */
 export const commandVariable = "SAUROPOD_COMMAND";
 
-/** Messages name the CLI as one calls it in a checkout with Deno installed. */
-const written = /deno task (--quiet )?cluster\b/g;
+/** Matches the CLI's name in messages, which are written with the form used in a source checkout. */
+const commandPattern = /deno task (--quiet )?cluster\b/g;
 
-/** The one word that the CLI is to a shell, and to its own help. */
+/** The command name used in shell completion and help. */
 export const ownWord = isCompiled() ? "sauropod" : "cluster";
 
-/** How this program's user calls it: `npx sauropod`, `deno task cluster`. */
+/** Returns the command by which the user invokes the CLI, such as `npx sauropod` or `deno task cluster`. */
 export function ownCommand(
   env: { get(name: string): string | undefined } = Deno.env,
   module = import.meta.url,
 ): string {
-  const told = env.get(commandVariable);
-  if (told !== undefined && told !== "") return told;
+  const fromLauncher = env.get(commandVariable);
+  if (fromLauncher !== undefined && fromLauncher !== "") return fromLauncher;
   if (isCompiled(module)) return "npx sauropod";
-  // npx gives what it runs this variable, and a Deno that is on nobody's PATH.
+  // npx sets this variable. In that case Deno is not on the user's PATH.
   return env.get("npm_command") === "exec" ? "npx -y deno task cluster" : "deno task cluster";
 }
 
-/** A message with the commands in it as its reader types them. */
+/** Rewrites the example commands in a message to the form that this user would type. */
 export function withOwnCommand(text: string, command: string): string {
-  return text.replaceAll(written, (_, quiet = "") => command.replace("deno task ", `deno task ${quiet}`));
+  return text.replaceAll(commandPattern, (_, quiet = "") => command.replace("deno task ", `deno task ${quiet}`));
 }

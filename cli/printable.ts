@@ -1,4 +1,4 @@
-/** Somebody else's text for a terminal: what would move the cursor, begin a line or turn the direction is spelled as in JSON. */
+/** Escapes control and bidirectional characters as `\uXXXX`, so that untrusted text is safe on a terminal. */
 export function printable(text: string): string {
   return text.replace(
     /[[\p{Cc}\p{Bidi_Control}]--\t]/gv,

@@ -22,7 +22,7 @@ interface ReplayFlags {
   readonly output: "text" | "json";
 }
 
-/** `cluster replay` */
+/** Implements `cluster replay`. */
 export async function replayPods(spec: ClusterSpec, given: ReplayFlags): Promise<void> {
   const platform = toolPlatform();
   await requireRunning(spec.name, platform);

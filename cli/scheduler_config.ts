@@ -7,7 +7,10 @@ import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { readUserFile } from "../cluster/system/mod.ts";
 import { note } from "./output.ts";
 
-/** The profiles of a KubeSchedulerConfiguration; what has no meaning here is told. @throws CliError with every problem */
+/**
+ * Reads the profiles of a KubeSchedulerConfiguration and warns about ignored fields. @throws CliError listing all
+ * problems
+ */
 export async function readProfiles(file: string): Promise<ProfileSettings[]> {
   const reading = new Reading();
   const profiles = readSchedulerFormat(await readUserFile(file), reading).map((each) =>

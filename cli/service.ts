@@ -1,4 +1,4 @@
-/** `cluster service`: a systemd unit that starts the cluster at boot. */
+/** Implements `cluster service`, which installs a systemd unit that starts the cluster at boot. */
 import { resolve } from "node:path";
 import { fromUtf8 } from "../base/bytes.ts";
 import { failedError, outputWithin, readTextIfPresent, writeTextAtomic } from "../cluster/system/mod.ts";
@@ -15,12 +15,12 @@ import { kubeconfigPaths } from "../cluster/host/kubeconfig/mod.ts";
 import { engineFlags } from "../cluster/model/mod.ts";
 import { note, ok, print, progress } from "./output.ts";
 
-const isUsers = Deno.uid() !== 0;
-/** `enable --now` waits for `start`. */
+const isUserUnit = Deno.uid() !== 0;
+/** The timeout is long because `enable --now` waits for the cluster to start. */
 const systemctlMs = 180_000;
 
 function unitDirectory(): string {
-  if (!isUsers) return "/etc/systemd/system";
+  if (!isUserUnit) return "/etc/systemd/system";
   return `${Deno.env.get("XDG_CONFIG_HOME") || `${Deno.env.get("HOME")}/.config`}/systemd/user`;
 }
 
@@ -35,17 +35,17 @@ function textFor(name: string): string {
     specPath: `${home}/${name}/${layout.spec}`,
     command: denoRun(ownProgram, [engineFlags], ownProgram.file("cluster/main.ts")),
     environment: { ...Object.fromEntries(inherited), KUBECONFIG, SAUROPOD_HOME: home, DENO_NO_UPDATE_CHECK: "1" },
-    isUsers,
+    isUsers: isUserUnit,
   });
 }
 
 async function systemctl(...words: string[]): Promise<void> {
-  const { program, args } = managerCommand("systemctl", words, isUsers);
+  const { program, args } = managerCommand("systemctl", words, isUserUnit);
   const { success, stderr } = await outputWithin("systemctl", systemctlMs, program, { args: [...args], stdin: "null" });
   if (!success) throw failedError(`systemctl ${words.join(" ")} failed: ${fromUtf8(stderr).trim()}`);
 }
 
-/** @returns whether the unit is there @throws CliError if it is somebody else's, or that of another home's cluster */
+/** Returns whether the unit file exists. @throws CliError if it was not written for this cluster and home directory */
 async function requireOwnUnit(name: string): Promise<boolean> {
   const path = `${unitDirectory()}/${unitName(name)}`;
   const present = await readTextIfPresent(path);
@@ -72,13 +72,13 @@ export async function install(name: string, onlyPrint: boolean): Promise<void> {
   await Deno.mkdir(unitDirectory(), { recursive: true });
   await writeTextAtomic(`${unitDirectory()}/${unitName(name)}`, text, 0o644);
   await systemctl("daemon-reload");
-  // Only an active unit stops the cluster in good order at shutdown.
+  // Start the unit now, because systemd stops the cluster cleanly at shutdown only if the unit is active.
   await systemctl("enable", "--now", unitName(name));
   ok(`${unitName(name)} starts cluster "${name}" at boot`);
-  if (isUsers && !await isLingering()) note("It starts only when you log in, until you run: loginctl enable-linger");
+  if (isUserUnit && !await isLingering()) note("It starts only when you log in, until you run: loginctl enable-linger");
 }
 
-/** Also after `down`. */
+/** Removes the unit. This also works after the cluster has been deleted. */
 export async function uninstall(name: string): Promise<void> {
   if (!await requireOwnUnit(checkName(name))) return progress(`There is no ${unitName(name)}: nothing to remove`);
   await systemctl("disable", "--now", unitName(name));

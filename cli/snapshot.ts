@@ -20,11 +20,11 @@ import { reseedStore } from "../cluster/host/store_client/mod.ts";
 import { note, print, progress } from "./output.ts";
 import { up, type UpOptions } from "./up.ts";
 
-/** `cluster snapshot`: the whole content of the store as one file, and clusters that begin with it. */
+/** Implements `cluster snapshot`, which saves the store to one file and restores clusters from it. */
 
 type Output = "text" | "json";
 
-/** Returns the note in a snapshot that says which range its cluster IPs are from. */
+/** Returns the note, stored in a snapshot, that records the range of its cluster IPs. */
 function addressNote(spec: ClusterSpec): string {
   return hasPodNetwork(spec) ? `services ${serviceCidr(spec)}` : `slice ${spec.slice}`;
 }
@@ -57,11 +57,11 @@ export async function snapshotStatus(file: string, output: Output): Promise<void
   ].join("\n"));
 }
 
-/** Makes a new cluster of any size and starts it. */
+/** Creates and starts a new cluster of any size from a snapshot. */
 export async function snapshotRestore(file: string, options: UpOptions): Promise<void> {
   const platform = toolPlatform();
   const path = absolute(file);
-  // Read before anything is made: a file that is no good must leave nothing behind.
+  // Validate the file first, so that an invalid one leaves nothing behind.
   await told(() => readBackup(platform.disk, path));
   let restored: RestoredStore | undefined;
   const seed = (spec: ClusterSpec) =>
@@ -75,7 +75,7 @@ export async function snapshotRestore(file: string, options: UpOptions): Promise
   if (restored !== undefined) announce(restored);
 }
 
-/** Puts the snapshot in place of what a stopped cluster's stores hold. */
+/** Replaces the store data of a stopped cluster with the snapshot. */
 export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<void> {
   const platform = toolPlatform();
   requireOwnStore(spec);
@@ -88,7 +88,7 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   }
   const { clusterId } = await told(() => readBackup(platform.disk, path));
   await requireOthersStopped(spec, platform);
-  await stopProcesses(spec.name, platform); // members that a killed supervisor has left running
+  await stopProcesses(spec.name, platform); // A killed supervisor may have left members running.
   await finishExchange(spec.name, platform);
   await told(() => requireDecryptable(spec, path, platform));
   const root = dataDirectory(spec.name);

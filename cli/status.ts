@@ -39,24 +39,24 @@ export interface ClusterStatus {
   readonly name: string;
   readonly kubeconfig: string;
   readonly apiServer: string;
-  /** Client endpoints that speak etcd's v3 API, one a member. */
+  /** The etcd v3 client endpoints, one per member. */
   readonly etcd: readonly string[];
-  /** Paths of the files that a client of them needs; null without TLS. */
+  /** The TLS files that an etcd client needs, or null without TLS. */
   readonly etcdTls: EtcdTls | null;
   readonly components: readonly ComponentRow[];
-  /** Where each component is scraped, also where one process holds them all. */
+  /** The metrics URL of each component, listed separately even in all-in-one mode. */
   readonly metrics: readonly { readonly component: string; readonly url: string }[];
-  /** The machines with control planes; only on those of a cluster that has been opened to several. */
+  /** The control-plane machines. Present only if the cluster accepts several of them. */
   readonly machines?: readonly MachineRow[];
   /** Changes of the host that affect the cluster, each with its remedy. It is absent if there are none. */
   readonly problems?: readonly HostProblem[];
-  /** Only where this machine saves backups on a schedule. */
+  /** Present only if this machine saves scheduled backups. */
   readonly backups?: ScheduledBackups;
 }
 
 const apiTimeoutMs = 2_000;
 
-/** The supervisor's view, with the leaders of the lease-elected components filled in from the API when it answers. */
+/** Returns the supervisor's component statuses, adding the Lease leaders if the API responds. */
 export async function componentStatuses(spec: ClusterSpec, platform: Platform): Promise<readonly ComponentStatus[]> {
   return await withLeaders(spec, await askSettledStatus(spec.name, platform), platform);
 }
@@ -80,7 +80,7 @@ function stoppedStatus({ name, kind, worker, address }: Instance): ComponentStat
   return { ...fixed, pid: null, role: "", detail: "", ready: false, state: "stopped", restarts: 0, readyAfterMs: null };
 }
 
-/** Component kind -> identity of the leader. */
+/** Returns the Lease holder's identity for each kind of component. */
 async function leaseHolders(spec: ClusterSpec, platform: Platform): Promise<Map<string, string>> {
   const holders = new Map<string, string>();
   const read = async () => {
@@ -144,7 +144,7 @@ function etcdTls(spec: ClusterSpec): EtcdTls | null {
   return { caFile: `${pki}/${ca}`, certFile: `${pki}/${cert}`, keyFile: `${pki}/${key}` };
 }
 
-/** How to ask the store with etcd's own client. */
+/** Returns an example etcdctl command for this cluster's store. */
 export function etcdctlHint(spec: ClusterSpec): string {
   const tls = etcdTls(spec);
   const files = tls === null ? "" : ` --cacert=${tls.caFile} --cert=${tls.certFile} --key=${tls.keyFile}`;
@@ -163,7 +163,7 @@ function memoryWarning(spec: ClusterSpec, { name, memoryGrowth }: ComponentStatu
   ];
 }
 
-/** The table of what runs, and the memory of all of it. */
+/** Returns the component table and the total memory usage. */
 export async function statusTable(spec: ClusterSpec, platform: Platform): Promise<{ text: string; memory: string }> {
   const supervisor = await askStatus(spec.name, platform);
   const own = { name: "supervisor", role: "", restarts: 0, address: "", detail: "", ready: true };

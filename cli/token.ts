@@ -28,7 +28,7 @@ import { type ClusterSpec, hasOtherMachines } from "../cluster/model/mod.ts";
 import { poll } from "../platform/async/mod.ts";
 import { note, ok, print, table } from "./output.ts";
 
-/** `cluster token`: who may join from another machine. */
+/** Implements `cluster token`, which manages the bootstrap tokens that let other machines join. */
 
 export interface TokenOptions {
   readonly ttlMs: number | undefined;
@@ -39,7 +39,7 @@ export interface TokenOptions {
 }
 
 const hourMs = 3_600_000;
-/** Longer than a Lease of any timer profile. */
+/** This exceeds the Lease duration of every timer profile. */
 const signedWithinMs = 20_000;
 
 export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Promise<void> {
@@ -71,7 +71,8 @@ export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Pro
     const encrypted = await encryptKeys(await collectKeys(spec), certificateKey);
     for (const [info, object] of keyObjects(token, owner, encrypted)) await client.create(info, object);
   }
-  // Just after a machine was lost, or a backup restored, no controller manager leads, and `join` would find no such token.
+  // Wait for the signature that `join` needs. After a machine loss or restore, no controller manager may be leading
+  // yet.
   const isSigned = await poll(platform, { timeoutMs: Math.min(waitMs, signedWithinMs), intervalMs: 50 }, async () => {
     const info = await client.get<ConfigMap>(configMaps, clusterInfo.name, clusterInfo.namespace).catch(() => null);
     return info?.data?.[signaturePrefix + token.id] !== undefined;
@@ -100,7 +101,7 @@ function requireReachable(spec: ClusterSpec): string {
   });
 }
 
-/** As kubeadm writes it: a cluster without a name, and no user. */
+/** Returns the cluster-info kubeconfig in kubeadm's format, with an unnamed cluster and no user. */
 function kubeconfigOf(server: string, ca: string): string {
   const cluster = { "certificate-authority-data": btoa(ca), server: `https://${server}` };
   const config = { apiVersion: "v1", clusters: [{ cluster, name: "" }], kind: "Config", users: null };
@@ -124,7 +125,7 @@ export async function tokenList(spec: ClusterSpec, output: "text" | "json"): Pro
   ));
 }
 
-/** @param text the whole token, or the part before the dot */
+/** Deletes a bootstrap token. @param text the whole token, or its ID (the part before the dot) */
 export async function tokenDelete(spec: ClusterSpec, text: string): Promise<void> {
   const id = parseToken(text)?.id ?? text;
   if (!/^[a-z0-9]{6}$/.test(id)) {

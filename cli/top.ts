@@ -24,23 +24,23 @@ interface Amounts {
 const api = "/apis/metrics.k8s.io/v1beta1";
 const periodMs = 2_000;
 
-/** `cluster top`: the busiest nodes and pods, with their last minutes. */
+/** Implements `cluster top`: shows the busiest nodes and pods with their recent usage history. */
 export async function top(spec: ClusterSpec, options: TopOptions): Promise<void> {
   const client = await runningApi(spec);
   const { timers } = toolPlatform();
   const isJson = options.output === "json";
-  async function look(): Promise<string> {
+  async function render(): Promise<string> {
     const busiest = await readBusiest(client, options);
     return isJson ? JSON.stringify(busiest, null, options.watch ? 0 : 2) : draw(busiest, options);
   }
-  let shown = await look();
+  let shown = await render();
   if (!options.watch) return print(shown);
   for (;;) {
     if (isJson) print(shown);
     else redraw(shown.split("\n"));
     await timers.sleep(periodMs);
-    // It is watched while things break.
-    shown = await look().catch(({ message }: Error) => isJson ? JSON.stringify({ error: message }) : message);
+    // Show errors instead of exiting, because users watch this during outages.
+    shown = await render().catch(({ message }: Error) => isJson ? JSON.stringify({ error: message }) : message);
   }
 }
 
@@ -48,7 +48,7 @@ async function readBusiest(client: RestClient, { namespace, sort, limit }: TopOp
   const key = sort === "cpu" ? "cpuMillis" : "memoryBytes";
   const pathOf = (resource: string, namespace = "") => `${api}${namespace && `/namespaces/${namespace}`}/${resource}`;
 
-  /** Undefined: it is not there. */
+  /** Returns the parsed response, or undefined on 404. */
   async function read(path: string): Promise<unknown> {
     const response = await client.raw(path);
     const body = await response.text();

@@ -9,10 +9,10 @@ export interface ReadSpan extends OtlpSpan {
   readonly component: string;
 }
 
-/** Requests of which the newest are named when no trace is. */
-const listed = 20;
+/** The number of recent traces listed when no trace ID is given. */
+const maxListedTraces = 20;
 
-/** `cluster trace`: one trace as a tree of spans, from all components' files, or the newest traces. */
+/** Implements `cluster trace`: prints one trace as a span tree, or lists the newest traces. */
 export async function trace(spec: ClusterSpec, traceId: string | undefined): Promise<void> {
   const spans = await readSpans(spec);
   if (traceId === undefined) return print(traceTable(spans));
@@ -30,7 +30,7 @@ async function readSpans(spec: ClusterSpec): Promise<ReadSpan[]> {
   return spans;
 }
 
-/** @param text of one component's file, perhaps with half a line at its end */
+/** Parses a component's trace file, ignoring an incomplete last line. */
 export function spansIn(component: string, text: string): ReadSpan[] {
   return text.split("\n").slice(0, -1).flatMap((line) => {
     const message: OtlpMessage = JSON.parse(line);
@@ -40,14 +40,14 @@ export function spansIn(component: string, text: string): ReadSpan[] {
   });
 }
 
-/** Our own file's line. */
+/** One line of a trace file. */
 interface OtlpMessage {
   readonly resourceSpans: readonly { readonly scopeSpans: readonly { readonly spans: readonly OtlpSpan[] }[] }[];
 }
 
-/** The newest traces, by the spans whose parents are not ours. */
+/** Formats the newest traces as a table with one row per root span. */
 export function traceTable(spans: readonly ReadSpan[]): string {
-  const rows = roots(spans).toSorted(byStart).slice(-listed).map((span) => [
+  const rows = roots(spans).toSorted(byStart).slice(-maxListedTraces).map((span) => [
     span.traceId,
     new Date(msOf(span.startTimeUnixNano)).toISOString(),
     `${(msOf(span.endTimeUnixNano) - msOf(span.startTimeUnixNano)).toFixed(2)} ms`,
@@ -56,20 +56,20 @@ export function traceTable(spans: readonly ReadSpan[]): string {
   return rows.length === 0 ? "No traces." : table(["TRACE", "BEGAN", "TOOK", "REQUEST"], rows);
 }
 
-/** Each span under its parent: when it began after the trace did, how long it took, where, and what it says. */
+/** Formats spans as an indented tree, with the start offset, duration, component and attributes of each. */
 export function waterfall(spans: readonly ReadSpan[]): string {
   const zeroMs = Math.min(...spans.map((span) => msOf(span.startTimeUnixNano)));
   const rows: string[][] = [];
   const add = (span: ReadSpan, depth: number) => {
     const began = msOf(span.startTimeUnixNano);
     const failed = span.status.code === undefined ? [] : [`FAILED: ${span.status.message ?? ""}`];
-    const said = span.attributes.map(({ key, value }) => `${key}=${Object.values(value)[0]}`);
+    const attributes = span.attributes.map(({ key, value }) => `${key}=${Object.values(value)[0]}`);
     rows.push([
       `+${(began - zeroMs).toFixed(2)} ms`,
       `${(msOf(span.endTimeUnixNano) - began).toFixed(2)} ms`,
       span.component,
       "  ".repeat(depth) + span.name,
-      [...failed, ...said].join(" "),
+      [...failed, ...attributes].join(" "),
     ]);
     for (const child of spans.filter((each) => each.parentSpanId === span.spanId).toSorted(byStart)) {
       add(child, depth + 1);
@@ -88,7 +88,7 @@ function byStart(a: ReadSpan, b: ReadSpan): number {
   return msOf(a.startTimeUnixNano) - msOf(b.startTimeUnixNano);
 }
 
-/** Nanoseconds do not fit a number; milliseconds with three decimals do. */
+/** Converts nanoseconds to milliseconds. The last three digits are dropped to stay within double precision. */
 function msOf(nanos: string): number {
   return Number(nanos.slice(0, -3)) / 1000;
 }

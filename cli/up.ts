@@ -28,16 +28,16 @@ import { statusJson, statusTable } from "./status.ts";
 export interface UpOptions extends UpRequest {
   readonly waitMs: number;
   readonly output: "text" | "json";
-  /** Keep what was made when it fails, to look at. */
+  /** Whether to keep a cluster that failed to start, for debugging. */
   readonly retain: boolean;
-  /** As in {@linkcode BringUpOptions}. Not for restored data, whose Leases may name a standby. */
+  /** See {@linkcode BringUpOptions}. Do not set it for restored data, where a standby may hold a Lease. */
   readonly defersStandbys?: boolean;
   readonly seed?: (spec: ClusterSpec) => Promise<void>;
   /** The settings of a configuration file that have no flags. */
   readonly extras?: ClusterExtras;
 }
 
-/** `cluster up`: one line a component, then the table of what runs. */
+/** Implements `cluster up`: prints one progress line per component, then the status table. */
 export async function up(options: UpOptions): Promise<void> {
   const startedAt = performance.now();
   const platform = toolPlatform();
@@ -80,7 +80,7 @@ export async function fetchImages(images: readonly ImageSource[]): Promise<void>
   }
 }
 
-/** `cluster start`. */
+/** Implements `cluster start`. */
 export async function start(
   name: string,
   options: Pick<BringUpOptions, "waitMs"> & { output: "text" | "json" },
@@ -90,7 +90,7 @@ export async function start(
   await report(spec, options.output, performance.now() - startedAt);
 }
 
-/** A line of progress. */
+/** Prints one progress event. */
 export function show(event: Progress): void {
   if (event.kind === "ready") {
     ok(`${event.name.padEnd(22)} ${event.detail.padEnd(34)} ${Math.round(event.elapsedMs)} ms`);
@@ -101,7 +101,7 @@ export function show(event: Progress): void {
 async function report(spec: ClusterSpec, output: "text" | "json", tookMs: number): Promise<void> {
   if (output === "json") print(JSON.stringify(await statusJson(spec, toolPlatform()), null, 2));
   else await reportText(spec, tookMs);
-  // Last, where it is read.
+  // Print the notice last, so that the user sees it.
   for (const line of fallbackNotice(spec)) progress(line);
 }
 
@@ -118,7 +118,7 @@ async function reportText(spec: ClusterSpec, tookMs: number): Promise<void> {
   progress("Next: kubectl get nodes -o wide   or, without kubectl: deno task cluster kubectl -- get nodes -o wide");
 }
 
-/** On Ctrl-C removes what this command has made, never a cluster that was there before or that another command makes. */
+/** Removes the cluster on Ctrl-C, but only if this command created it. */
 export function undoOnInterrupt(
   retain: boolean,
   message: string,

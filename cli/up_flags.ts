@@ -15,11 +15,11 @@ import {
 import type { UpRequest } from "../cluster/operations/lifecycle/mod.ts";
 import type { Given } from "./verb.ts";
 
-/** Every flag that a configuration may say too, by the same name. */
+/** The flags of `up` that a configuration file can also set, under the same names. */
 export const configurable = withVariables({
   name: nameFlag,
   ...clusterOptions,
-  // These differ from their fields of the request in name or shape.
+  // The following flags differ in name or type from the corresponding request fields.
   addons: {
     value: "<names>",
     help: `comma-separated add-ons to enable besides the defaults: ${addOns.join(", ")}; none disables the defaults`,

@@ -3,7 +3,7 @@ import { failedError, readUserFileIfPresent, usageError } from "../cluster/syste
 import type { Clock } from "../platform/mod.ts";
 import { kubeconfigHost } from "../platform/node/mod.ts";
 
-/** A context of the user's kubeconfigs. It and its `credentials` fail with a CliError. */
+/** Opens a context of the user's kubeconfig. Errors, including those of `credentials`, become CliErrors. */
 export async function openUserContext(
   paths: readonly string[],
   wanted: string | undefined,

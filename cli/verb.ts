@@ -5,17 +5,17 @@ import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
 
 /**
- * A verb of the CLI: a definition, from which `frame.ts` derives parsing, help and completion, and an action. A verb's
- * file imports its action only when it runs, so that no verb waits for another's code to load.
+ * A CLI subcommand. `frame.ts` derives parsing, help and completion from its definition. Each verb imports its
+ * implementation lazily, to keep startup fast.
  */
 export interface Verb {
   readonly name: string;
-  /** Half a sentence: what it does. */
+  /** A short phrase that describes the verb in help output. */
   readonly summary: string;
   readonly flags: Flags;
   /** Positional arguments, in order. */
   readonly takes: Arguments;
-  /** Whole command lines. */
+  /** Complete example command lines. */
   readonly examples: readonly string[];
   /** The text at the end of the verb's help. */
   readonly notes: string | undefined;
@@ -24,16 +24,16 @@ export interface Verb {
   run(given: Readonly<Record<string, unknown>>, sources: Sources): Promise<ExitStatus>;
 }
 
-/** Verbs under a name of their own: `cluster member add`. */
+/** A group of subcommands, such as `member` in `cluster member add`. */
 export interface VerbGroup {
   readonly name: string;
   readonly summary: string;
   readonly verbs: readonly Verb[];
-  /** Runs the whole command line where its verbs may do their work. @return its exit code; null: that is here */
+  /** Re-executes the command in another context if needed. @return its exit code, or null to run it in this process */
   readonly elsewhere?: (args: readonly string[]) => Promise<number | null>;
 }
 
-/** Files of images and containers may belong to users that only namespaces of this user have. */
+/** Re-executes the command in a user namespace, because image and container files may be owned by subordinate UIDs. */
 export async function rerunInUserNamespace(args: readonly string[]): Promise<number | null> {
   return (await import("../cluster/host/rootless/mod.ts")).reexecInUserNamespace(args);
 }
@@ -43,12 +43,12 @@ export interface Argument {
   readonly choices?: readonly string[];
   readonly parse?: (text: string) => unknown;
   readonly optional?: true;
-  /** The last one may take all that is left. */
+  /** Collects all remaining arguments. Only the last argument may set it. */
   readonly many?: true;
 }
 export type Arguments = Readonly<Record<string, Argument>>;
 
-/** An exit code of `errors.ts`, or another program's; nothing: all went well. */
+/** An exit code from `errors.ts` or from a subprocess. Returning nothing means success. */
 export type ExitStatus = number | void;
 
 type FlagValue<F> = F extends { value: string }
@@ -86,17 +86,17 @@ export function verb<const F extends Flags = None, const A extends Arguments = N
     examples: definition.examples ?? [],
     notes: definition.notes,
     passesThrough: definition.passesThrough ?? false,
-    // The frame has made each value from the flag or argument of its name.
+    // The cast is safe, because `frame.ts` parsed each value with its flag's or argument's definition.
     run: (given, sources) => definition.run(given as Given<F, A>, sources),
   };
 }
 
-/** A verb about one cluster that exists: `--name` says which, and the action is handed it. */
+/** Defines a verb that acts on an existing cluster, which `--name` selects. */
 export function clusterVerb<const F extends Flags = None, const A extends Arguments = None>(
   definition: Definition<F, A> & {
-    /** Also where this machine has joined the cluster as a worker. */
+    /** Allows the verb on a machine that joined the cluster as a worker. */
     readonly onWorkers?: true;
-    /** It may delete something, so without `--name` it means `default` and no other cluster. */
+    /** Marks a destructive verb. Without `--name`, it applies only to `default` and never guesses a cluster. */
     readonly destroys?: true;
     run(cluster: ClusterSpec, given: Given<F, A>): Promise<ExitStatus>;
   },
@@ -109,7 +109,7 @@ export function clusterVerb<const F extends Flags = None, const A extends Argume
       const name = String(given.name);
       const chosen = destroys === true ? name : await chosenCluster(name, sources);
       const cluster = await requireSpec(chosen).catch(async (error) => {
-        // The cluster may run on without its directory.
+        // Give a more specific error if the cluster is still running but its directory is gone.
         (await import("../cluster/operations/control/mod.ts")).requireInPlace(chosen);
         throw error;
       });

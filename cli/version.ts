@@ -4,7 +4,7 @@ import { clusterNames } from "../cluster/directory/mod.ts";
 import { ownVersions, type Versions } from "../cluster/host/supervisor/mod.ts";
 import { print, table } from "./output.ts";
 
-/** `cluster version`: of this program, and of the clusters that run, which an older one may have started. */
+/** Implements `cluster version`: prints the versions of the CLI and of the running clusters, which may differ. */
 export async function version(output: "text" | "json"): Promise<void> {
   const platform = toolPlatform();
   const clusters: ({ readonly name: string } & Partial<Versions>)[] = [];

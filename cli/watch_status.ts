@@ -11,20 +11,20 @@ import { statusTable } from "./status.ts";
 const answerTimeoutMs = 2_000;
 const periodMs = 500;
 
-/** Ready ones, all of them; null: the API does not answer. */
+/** The ready and total counts of nodes and pods. */
 export interface Counts {
   readonly nodes: readonly [ready: number, all: number];
   readonly pods: readonly [ready: number, all: number];
 }
 
-/** A member as it answers for itself; null: it does not. */
+/** The status that a store member reports, or null if it does not respond. */
 export type MemberView = Pick<StoreStatus, "memberId" | "leaderId" | "term" | "commitIndex" | "appliedIndex"> | null;
 
-/** Redraws until Ctrl-C: members, leader, term, commit lag, nodes, pods, and every process. */
+/** Redraws the status until Ctrl-C: members, leader, term, commit lag, nodes, pods and processes. */
 export async function watchStatus(spec: ClusterSpec, platform: Platform): Promise<never> {
-  // Loaded here: `status` without -w has no need of the store's client.
+  // Imported lazily, because `status` without -w does not need the store client.
   const { connectStore } = await import("../store/mod.ts");
-  // The members' sockets are named from here, since a unix path holds 107 bytes.
+  // Use relative socket paths, because a Unix socket path is limited to 107 bytes.
   Deno.chdir(dataDirectory(spec.name));
   const instances = instancesOfKind(spec, "store");
   const names = instances.map(({ name }) => name);
@@ -35,9 +35,9 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
   for (;;) {
     const [{ text, memory }, members, nodes, pods] = await Promise.all([
       statusTable(spec, platform),
-      Promise.all(stores.map((store: Store) => inTime(platform, store.status()))),
-      inTime(platform, client.list<Node>(nodeResource)),
-      inTime(platform, client.list<Pod>(podResource)),
+      Promise.all(stores.map((store: Store) => resultOrNull(platform, store.status()))),
+      resultOrNull(platform, client.list<Node>(nodeResource)),
+      resultOrNull(platform, client.list<Pod>(podResource)),
     ]);
     const counts: Counts | null = nodes === null || pods === null
       ? null
@@ -49,8 +49,8 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
 }
 
 /**
- * Returns the summary above the table. A member's lag is the number of entries that some member knows to be committed
- * and that it has yet to apply. Members are asked in turn, so under load a healthy one shows a few.
+ * Returns the summary above the table. A member's lag is the highest known commit index minus its applied index.
+ * Members are not sampled atomically, so a healthy one shows a small lag under load.
  */
 export function headerLines(
   name: string,
@@ -75,7 +75,7 @@ export function headerLines(
   ];
 }
 
-async function inTime<T>(platform: Platform, call: Promise<T>): Promise<T | null> {
+async function resultOrNull<T>(platform: Platform, call: Promise<T>): Promise<T | null> {
   return await Promise.race([call.catch(() => null), platform.timers.sleep(answerTimeoutMs).then(() => null)]);
 }
 

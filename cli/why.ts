@@ -11,10 +11,10 @@ import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { print, table } from "./output.ts";
 import { printable } from "./printable.ts";
 
-/** Nodes in a table or a line; `-o json` has all. */
+/** The maximum number of nodes shown in text output. `-o json` is not truncated. */
 const shownMax = 5;
 
-/** `cluster why` */
+/** Implements `cluster why`. */
 export async function why(
   spec: ClusterSpec,
   { pod: name, namespace, output }: {

@@ -46,7 +46,7 @@ complete -c ${name} -f
 ${lines.join("\n")}`;
 }
 
-/** fish knows two escapes between single quotes. */
+/** Quotes text for fish, where only backslash and single quote need escaping inside single quotes. */
 function quoted(text: string): string {
   return `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
 }

@@ -12,7 +12,7 @@ interface ShellWords {
   /** Returns the shell code that completes the command `name`. */
   readonly complete: (name: string, commands: readonly CommandNode[]) => string;
   readonly quoted: (word: string) => string;
-  /** Makes `name` the command `call`, unless there is one of that name. */
+  /** Returns shell code that defines `name` as a wrapper for `call`, unless such a command already exists. */
   readonly define: (name: string, call: string) => string;
 }
 
@@ -37,7 +37,7 @@ const words: Readonly<Record<Shell, ShellWords>> = {
   },
 };
 
-/** Returns the script that makes a shell complete the command `name`. @param command runs the CLI */
+/** Returns the shell completion script for the command `name`. @param command the argv that runs the CLI */
 export function completionScript(
   shell: Shell,
   verbs: readonly (Verb | VerbGroup)[],

@@ -3,7 +3,7 @@ import type { CommandNode, Values } from "./table.ts";
 
 /** Returns the code, common to bash and zsh, that finds the current subcommand and the words that may follow it. */
 
-/** Sets `at` to the verbs among `words`, which flags and their values may stand between. */
+/** The generated code sets `at` to the subcommand path found in `words`, skipping flags and their values. */
 export function findCommand(commands: readonly CommandNode[]): string {
   const valued = [...new Set(commands.flatMap(({ flags }) => flags.filter(({ value }) => value !== null)))]
     .flatMap(({ word, short }) => short === undefined ? [word] : [word, short]);
@@ -20,7 +20,7 @@ export function findCommand(commands: readonly CommandNode[]): string {
   done`;
 }
 
-/** One `case` over the command and the word before the cursor; `offer` writes what is done with the values of a flag. */
+/** Returns a shell `case` that completes the value of the flag before the cursor, using the code from `offer`. */
 export function flagValues(commands: readonly CommandNode[], offer: (values: Values) => string): string {
   const lines = commands.flatMap(({ at, flags }) =>
     flags.flatMap(({ word, short, value }) => {
@@ -32,6 +32,6 @@ export function flagValues(commands: readonly CommandNode[], offer: (values: Val
   return ['  case "$at $before" in', ...lines, "  esac"].join("\n");
 }
 
-/** Names of clusters, without a process for them. */
+/** A shell expression that lists the cluster names without starting the CLI. */
 export const clusterNames =
   '$(cd "${SAUROPOD_HOME:-$HOME/.sauropod}" 2>/dev/null && ls -d */cluster.json 2>/dev/null | cut -d/ -f1)';

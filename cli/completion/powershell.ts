@@ -1,6 +1,6 @@
 import type { CommandNode, Values, Word } from "./table.ts";
 
-/** For PowerShell 5.1 and later, on any system. */
+/** Returns the completion script for PowerShell 5.1 and later, on any operating system. */
 export function powershellCompletion(name: string, commands: readonly CommandNode[]): string {
   const entries = commands.map(({ at, verbs, flags, argument }) => {
     const valued = flags.flatMap(({ word, short, value }) =>
@@ -49,7 +49,7 @@ function hash(entries: readonly (readonly [key: string, value: string])[]): stri
   return `@{ ${entries.map(([key, value]) => `${quoted(key)} = ${value}`).join("; ")} }`;
 }
 
-/** A block that gives what may come there. */
+/** Returns a PowerShell script block that yields the completion candidates. */
 function offer(values: Values): string {
   if (values === "files" || values === "clusters") return `$${values}`;
   return values === "anything" || values.length === 0 ? "$nothing" : `{ ${values.map(quoted).join(", ")} }`;

@@ -2,9 +2,9 @@ import { dashed } from "../../base/values/mod.ts";
 import type { Flag } from "../../cluster/model/mod.ts";
 import type { Argument, Verb, VerbGroup } from "../verb.ts";
 
-/** A subcommand at the words `at`, with what may follow it, in the form that completion scripts need. */
+/** A subcommand and the words that may follow it, in the form that completion scripts need. */
 export interface CommandNode {
-  /** Each with a slash before it: "" for the beginning, "/member/add". */
+  /** The subcommand path, such as "/member/add", or "" for the top level. */
   readonly at: string;
   /** Verbs that may come next. */
   readonly verbs: readonly Word[];
@@ -20,11 +20,11 @@ export interface Word {
 
 export interface FlagWord extends Word {
   readonly short: string | undefined;
-  /** Null: it takes none. */
+  /** The possible values, or null if the flag takes no value. */
   readonly value: Values | null;
 }
 
-/** `files` and `clusters` are looked for when they are asked for. */
+/** Completion candidates. The shell lists `files` and `clusters` at completion time. */
 export type Values = readonly string[] | "files" | "clusters" | "anything";
 
 export function completionTable(verbs: readonly (Verb | VerbGroup)[]): readonly CommandNode[] {

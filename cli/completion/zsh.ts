@@ -5,8 +5,8 @@ import type { CommandNode, Values, Word } from "./table.ts";
 export function zshCompletion(name: string, commands: readonly CommandNode[]): string {
   const cases = commands.map(({ at, verbs, flags, argument }) => {
     const offers = [
-      ...(verbs.length > 0 ? [`_describe verb "(${described(verbs)})"`] : []),
-      ...(flags.length > 0 ? [`_describe -o flag "(${described(flags)})"`] : []),
+      ...(verbs.length > 0 ? [`_describe verb "(${describeEntries(verbs)})"`] : []),
+      ...(flags.length > 0 ? [`_describe -o flag "(${describeEntries(flags)})"`] : []),
       ...(argument === "anything" || argument.length === 0 ? [] : [offer(argument)]),
     ];
     return `    ${shellWord(at)}) ${offers.join("; ")} ;;`;
@@ -25,8 +25,8 @@ type compdef >/dev/null || { autoload -Uz compinit && compinit }
 compdef _${name} ${name}`;
 }
 
-/** As the elements of an array inside double quotes: \`word:what it is\`, colons and what a shell reads escaped. */
-function described(words: readonly Word[]): string {
+/** Formats `word:description` pairs for a double-quoted zsh array, escaping colons and shell metacharacters. */
+function describeEntries(words: readonly Word[]): string {
   return words.map(({ word, help }) => shellWord(`${word}:${help.replaceAll(":", "\\:")}`)).join(" ")
     .replaceAll(/["$`\\]/g, "\\$&");
 }

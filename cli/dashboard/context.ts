@@ -3,7 +3,7 @@ import { usageError } from "../../cluster/system/mod.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { openUserContext } from "../user_context.ts";
 
-/** The cluster and the credentials of a kubeconfig's context, for the dashboard. @throws {CliError} */
+/** Loads the cluster and credentials of a kubeconfig context for the dashboard. @throws {CliError} */
 export async function openContext(
   paths: readonly string[],
   wanted: string | undefined,

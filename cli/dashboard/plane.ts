@@ -17,21 +17,21 @@ import { chaosHeal } from "../chaos_faults.ts";
 import { note } from "../output.ts";
 import type { RunningTrial } from "./trial.ts";
 
-/** How often the API is asked for leaders and watches while somebody looks. */
-const askMs = 2_000;
+/** How often the API is polled for leaders and watch counts while the page is open. */
+const pollIntervalMs = 2_000;
 
-/** A cluster of this machine, through its supervisor: that answers also while the API does not. */
+/** Reads a local cluster's state from its supervisor, which responds even while the API is down. */
 export class LocalPlane implements Plane, AsyncDisposable {
   readonly #spec: ClusterSpec;
   readonly #platform: Platform;
   readonly #client: RestClient;
   readonly #http: HttpClient;
-  /** One for each fault, since members come and go. */
+  /** Each fault has its own Breaker, because the membership can change between faults. */
   readonly #breakers: Breaker[] = [];
   readonly #watches = new Map<string, number>();
   /** The holder of the leader Lease, by kind of component. */
   readonly #holders = new Map<string, string | undefined>();
-  #askAt = 0;
+  #nextPollAt = 0;
   #trial: RunningTrial | null = null;
 
   constructor(spec: ClusterSpec, platform: Platform) {
@@ -44,8 +44,8 @@ export class LocalPlane implements Plane, AsyncDisposable {
   async view(): Promise<PlaneView> {
     const all = await new Breaker(this.#spec, this.#platform).components();
     const { table } = await askFaults(this.#spec.name, null, this.#platform);
-    void this.#askApi(all);
-    // Each member reports once a second. What any of them knows to be committed, its leader does.
+    void this.#pollApi(all);
+    // Members report once a second, so the highest commit index of any member is shown as the leader's.
     const committed = Math.max(0, ...all.map((each) => raftOf(each)?.commit ?? 0));
     const components = all.map((each): PlaneComponent => {
       const { name, kind, role, restarts } = each;
@@ -92,30 +92,30 @@ export class LocalPlane implements Plane, AsyncDisposable {
     note(`${JSON.stringify(user)}: ${action} ${action === "heal" ? "all" : target}`);
   }
 
-  /** Heals what was broken from the page. */
+  /** Undoes the faults that were injected from the dashboard. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const breaker of this.#breakers) await breaker.healAll();
     await this.#trial?.stop();
     this.#http.close();
   }
 
-  async #askApi(all: readonly ComponentStatus[]): Promise<void> {
+  async #pollApi(all: readonly ComponentStatus[]): Promise<void> {
     const { clock } = this.#platform;
-    if (clock.monotonic() < this.#askAt) return;
-    this.#askAt = Infinity;
-    // The addresses of a rootless cluster mean nothing on this machine, or something else.
+    if (clock.monotonic() < this.#nextPollAt) return;
+    this.#nextPollAt = Infinity;
+    // A rootless cluster's addresses are inside its network namespace and cannot be dialed from the host.
     const servers = isRootless(this.#spec) ? [] : all.filter(({ kind }) => kind === "apiserver");
     await Promise.allSettled([
       ...electionLeases.map(async ([kind, name]) => {
         this.#holders.set(kind, (await this.#client.get<Lease>(leases, name, "kube-system")).spec?.holderIdentity);
       }),
       ...servers.map(async ({ name, address }) => {
-        const response = await this.#http.fetch(`${address}/metrics`, { signal: AbortSignal.timeout(askMs) });
+        const response = await this.#http.fetch(`${address}/metrics`, { signal: AbortSignal.timeout(pollIntervalMs) });
         const count = /^apiserver_longrunning_requests (\d+)/m.exec(await response.text())?.[1];
         if (count !== undefined) this.#watches.set(name, Number(count));
       }),
     ]);
-    this.#askAt = clock.monotonic() + askMs;
+    this.#nextPollAt = clock.monotonic() + pollIntervalMs;
   }
 }
 
@@ -140,7 +140,7 @@ function stateOf(
 function scenariosOf(all: readonly ComponentStatus[]): Scenario[] {
   if (!all.some(({ kind }) => kind === "apiserver")) return [];
   const members = all.filter((each) => definitionOf(each).isRaftMember).length;
-  // Only a cluster that was made for it can lose power.
+  // Power loss is left out, because it needs a cluster that was created for it.
   return scenarios.filter((each) =>
     each !== "power-loss" && (!isStoreScenario(each) || members >= (each === "leader-kill" ? 1 : 3))
   );

@@ -21,10 +21,10 @@ export interface DashboardRequest {
   readonly url: boolean;
 }
 
-/** Browsers keep language and theme by port. */
-const usualPort = 8801;
+/** A fixed port is preferred, because browsers store the language and theme per origin. */
+const preferredPort = 8801;
 
-/** `cluster dashboard` */
+/** Implements `cluster dashboard`. */
 export async function serveDashboard({ name, kubeconfig, context, port, url }: DashboardRequest): Promise<void> {
   const platform = toolPlatform();
   const spec = kubeconfig === undefined && context === undefined ? await runningCluster(name, platform) : null;
@@ -35,11 +35,11 @@ export async function serveDashboard({ name, kubeconfig, context, port, url }: D
   });
   await using plane = spec === null ? null : new LocalPlane(spec, platform);
   const options = { cluster, owner, plane, files: await buildPage() };
-  const dashboard = await listen(options, port === undefined ? [usualPort, 0] : [port], platform);
+  const dashboard = await listen(options, port === undefined ? [preferredPort, 0] : [port], platform);
   const ended = new Promise<void>((resolve) => onSignals(resolve, ["SIGINT", "SIGTERM", "SIGHUP"]));
   print(await dashboard.link("always"));
   note(`${cluster.name} as ${user}, until Ctrl-C`);
-  // Other users of this machine can read a browser's command line.
+  // The link is single-use, because other local users can read the browser's command line.
   if (!url) startBrowser(await dashboard.link("once"));
   forgetStart(platform.timers);
   await ended;
@@ -57,7 +57,7 @@ async function runningCluster(name: string, platform: Platform): Promise<Cluster
   return spec;
 }
 
-/** At the first of the ports that can be had. */
+/** Starts the dashboard on the first available port. */
 async function listen(options: Omit<DashboardOptions, "address">, ports: readonly number[], platform: Platform) {
   let reason = "";
   for (const port of ports) {

@@ -11,16 +11,15 @@ import type { ClusterSpec } from "../../cluster/model/mod.ts";
 
 export interface RunningTrial {
   view(): Trial;
-  /** Resolves when all is healed. */
+  /** Stops the run and resolves once all faults are undone. */
   stop(): Promise<void>;
 }
 
-/** Requests a second. */
-const rate = 100;
-/** The supervisor holds a killed process for ready until it has heard of its end. */
-const noticeMs = 300;
+const requestsPerSecond = 100;
+/** How long the supervisor may still report a killed process as ready. */
+const exitDetectionMs = 300;
 
-/** `cluster chaos run SCENARIO --repeat 1`, told while it runs. */
+/** Starts the equivalent of `cluster chaos run SCENARIO --repeat 1` and exposes its live progress. */
 export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Platform): RunningTrial {
   const { clock, random } = platform;
   const began = clock.monotonic();
@@ -36,12 +35,12 @@ export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Plat
   const observed: Subject = {
     ...subject,
     inject(...args) {
-      // To the millisecond it is known when the fault is over.
+      // This time is provisional. `onRun` replaces it with the exact time after the fault ends.
       mark("fault", faultAt = clock.monotonic());
       return subject.inject(...args);
     },
     async awaitRecovery() {
-      if (marks.has("fault")) await platform.timers.sleep(Math.max(0, faultAt + noticeMs - clock.monotonic()));
+      if (marks.has("fault")) await platform.timers.sleep(Math.max(0, faultAt + exitDetectionMs - clock.monotonic()));
       await subject.awaitRecovery();
       if (marks.has("fault")) mark("recovered", clock.monotonic());
     },
@@ -50,7 +49,7 @@ export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Plat
   async function run(): Promise<ChaosResult> {
     const recording = await runExperiment(observed, {
       scenario,
-      rate,
+      rate: requestsPerSecond,
       repeat: 1,
       seed: random.int(2 ** 31),
       signal: stopped.signal,
@@ -69,7 +68,7 @@ export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Plat
     const { runs: [timeline], watches } = report;
     if (timeline?.firstAckMs) mark("write", faultAt + timeline.firstAckMs);
     if (timeline?.watchesResumedMs) mark("watches", faultAt + timeline.watchesResumedMs);
-    // The winner's own log knows sooner than the supervisor does.
+    // The new leader's log has an earlier, more accurate election time than the supervisor.
     const won = timeline?.notes.find(({ what }) => what.startsWith("leads"));
     if (won !== undefined) mark("leader", faultAt + won.atMs, won.member);
     return {

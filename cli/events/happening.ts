@@ -1,4 +1,4 @@
-/** One thing that happened in a cluster, for its time line. */
+/** An entry in a cluster's timeline. */
 export interface TimelineEvent {
   /** Milliseconds since 1970. */
   readonly at: number;
@@ -8,20 +8,20 @@ export interface TimelineEvent {
   readonly says: string;
 }
 
-/** From what is worth a look to what is most: where a picture has room for one, it is the last. */
+/** The event kinds in ascending severity. If several share a timeline cell, the most severe is drawn. */
 export const timelineEventKinds = ["change", "event", "election", "warning", "fault", "restart"] as const;
 export type TimelineEventKind = typeof timelineEventKinds[number];
 
 type Fields = Readonly<Record<string, unknown>>;
 
-interface Story {
+interface EventFormat {
   readonly kind: TimelineEventKind;
-  /** Null: this one is not worth telling. */
+  /** Returns the text to display, or null to omit the event. */
   readonly tell: (fields: Fields) => string | null;
 }
 
-/** Lines of the logs that tell of more than a warning, or would not be told otherwise, by their message. */
-const stories: Readonly<Record<string, Story>> = {
+/** The log messages that get their own kind and text. Other messages appear only if they are warnings or errors. */
+const formatsByMessage: Readonly<Record<string, EventFormat>> = {
   "component ended, restarting": {
     kind: "restart",
     tell: ({ signal, code, ranMs }) => `ended by ${signal ?? `exit code ${code}`} after ${Number(ranMs) / 1000} s`,
@@ -32,7 +32,7 @@ const stories: Readonly<Record<string, Story>> = {
     tell: ({ faults }) =>
       Array.isArray(faults) && faults.length > 0 ? `broken on purpose: ${faults.join("; ")}` : "all faults healed",
   },
-  // Every member tells who leads, and every client: the leader's own word is enough.
+  // Every member logs a leader change, so only the leader's own line is shown.
   "role changed": {
     kind: "election",
     tell: ({ role, term }) => role === "leader" ? `leads the store in term ${term}` : null,
@@ -45,24 +45,24 @@ const stories: Readonly<Record<string, Story>> = {
   "certificates renewed": { kind: "change", tell: ({ count }) => `${count} certificates renewed` },
 };
 
-/** @param line of a component's log; null: nothing worth telling, or no line of JSON at all */
+/** Converts a component's log line to a timeline event. Returns null if it is irrelevant or not JSON. */
 export function readLogLine(line: string): TimelineEvent | null {
-  // Most lines are neither; reading their JSON would take most of the time.
+  // Most lines are irrelevant, so they are filtered by regular expression before the costly JSON parsing.
   const message = /"msg":"([^"\\]*)"/.exec(line)?.[1] ?? "";
-  const story = Object.hasOwn(stories, message) ? stories[message] : undefined;
-  if (story === undefined && !/"level":"(warn|error)"/.test(line)) return null;
+  const format = Object.hasOwn(formatsByMessage, message) ? formatsByMessage[message] : undefined;
+  if (format === undefined && !/"level":"(warn|error)"/.test(line)) return null;
   const fields = parseRecord(line);
   if (fields === null) return null;
   const { time, level: _, component, msg, repeats, ...rest } = fields;
   const at = Date.parse(String(time));
   if (Number.isNaN(at)) return null;
-  const says = story === undefined ? `${msg}${wordsOf(rest)}` : story.tell(fields);
+  const says = format === undefined ? `${msg}${formatFields(rest)}` : format.tell(fields);
   if (says === null) return null;
   const times = repeats === undefined ? "" : ` (repeats: ${repeats})`;
-  return { at, kind: story?.kind ?? "warning", source: String(component), says: says + times };
+  return { at, kind: format?.kind ?? "warning", source: String(component), says: says + times };
 }
 
-function wordsOf(fields: Fields): string {
+function formatFields(fields: Fields): string {
   const words = Object.entries(fields).map(([name, value]) =>
     `${name}=${typeof value === "string" ? value.split("\n")[0] : JSON.stringify(value)}`
   );

@@ -1,7 +1,7 @@
 import type { CoreV1Event } from "../../api/gen/types.ts";
 import type { TimelineEvent } from "./happening.ts";
 
-/** When it was last seen: an Event that happens again is written anew. Null: it does not say when. */
+/** Converts an Event to a timeline entry dated at its latest occurrence. Returns null if it has no timestamp. */
 export function readEvent(event: Readonly<CoreV1Event>): TimelineEvent | null {
   const { series, lastTimestamp, eventTime, firstTimestamp, metadata, involvedObject, source } = event;
   const time = series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? firstTimestamp ?? metadata.creationTimestamp;

@@ -10,8 +10,8 @@ const marks: Readonly<Record<TimelineEventKind, string>> = {
 };
 
 /**
- * A lane for each source from the first happening to the last: what followed upon what is seen at a glance. Of several in
- * one column the weightiest is shown. @param columns of a lane
+ * Draws a timeline with one lane per source. If events share a column, the most severe is shown. @param columns the
+ * width of a lane
  */
 export function drawTimeLine(happenings: readonly TimelineEvent[], columns: number): string[] {
   const times = happenings.map(({ at }) => at);

@@ -27,7 +27,7 @@ interface GetFlags {
   readonly output: "text" | "wide" | "json" | "yaml";
 }
 
-/** A Table, or with `-o json` or `-o yaml` a list. */
+/** A list response: a Table or, with `-o json` or `-o yaml`, a list of objects. */
 interface Listing {
   readonly columnDefinitions?: readonly { readonly name: string; readonly priority?: number }[];
   readonly rows?: readonly { readonly cells: readonly unknown[]; readonly object?: KubeObject }[] | null;
@@ -38,7 +38,7 @@ type Found = Listing & { readonly resource: Resource };
 
 const asTable = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
-/** `cluster federation get` */
+/** Implements `cluster federation get`. */
 export async function get(hub: ClusterSpec, flags: GetFlags): Promise<number> {
   const [word, inReference] = splitReference(flags.resource);
   if (inReference !== undefined && flags.object !== undefined) {
@@ -74,7 +74,7 @@ function objectsOf({ member, value: { resource, items } }: Answer<Found>): { clu
   return (items ?? []).map((item) => ({ cluster: member, object: { apiVersion, kind, ...item } }));
 }
 
-/** Columns are matched by name, since members of different versions may have different ones. */
+/** Merges the members' tables by column name, because their columns can differ between versions. */
 export function mergedTable(
   found: readonly Pick<Answer<Found>, "member" | "value">[],
   { allNamespaces, output }: Pick<GetFlags, "allNamespaces" | "output">,

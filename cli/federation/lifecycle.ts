@@ -19,17 +19,17 @@ type UpFlags = Omit<FederationRequest, "member"> & FederationRequest["member"] &
   readonly output: "text" | "json";
 };
 
-/** `cluster federation up` */
+/** Implements `cluster federation up`. */
 export async function up({ workers, hollowNodes, runtime, addons, wait, output, ...shared }: UpFlags): Promise<void> {
   const startedAt = performance.now();
   const notices = new Set<string>();
-  const firstToSay = new Map<string, string>();
+  const firstReporter = new Map<string, string>();
   const member = { workers, hollowNodes, runtime, ...addOnRequest(addons) };
   const hub = await federationUp({ ...shared, member }, {
     waitMs: wait,
     onNote(cluster, line) {
-      // Every member reports what the machine lacks, so only the first report is shown.
-      if (firstToSay.getOrInsert(line, cluster) === cluster) note(`${cluster}: ${line}`);
+      // All members print the same host warnings, so each is shown only for the first member.
+      if (firstReporter.getOrInsert(line, cluster) === cluster) note(`${cluster}: ${line}`);
     },
     onReady(cluster) {
       const tookMs = Math.round(performance.now() - startedAt);
@@ -47,7 +47,7 @@ export async function up({ workers, hollowNodes, runtime, addons, wait, output, 
   for (const line of notices) progress(line);
 }
 
-/** `cluster federation down` */
+/** Implements `cluster federation down`. */
 export async function down(name: string, waitMs: number): Promise<void> {
   const onRemoved = (cluster: string) => ok(`removed ${cluster}`);
   if (await federationDown(name, { waitMs, onRemoved, onNote: note }, toolPlatform())) return;

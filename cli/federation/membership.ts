@@ -26,7 +26,7 @@ interface JoinFlags {
   readonly wait: number;
 }
 
-/** `cluster federation join` */
+/** Implements `cluster federation join`. */
 export async function join(hub: ClusterSpec, flags: JoinFlags): Promise<void> {
   const { member: name, zone: zones, region, provider, label: labels, wait } = flags;
   const platform = toolPlatform();
@@ -49,7 +49,7 @@ async function readAccess(path: string, context: string | undefined, { clock }: 
   return omitUndefined({ endpoints: [server], tls, token: token || undefined, overrides });
 }
 
-/** `cluster federation leave` */
+/** Implements `cluster federation leave`. */
 export async function leave(hub: ClusterSpec, member: string, waitMs: number): Promise<void> {
   const problem = await leaveMember(hub, member, waitMs, toolPlatform());
   ok(`${member} has left; the objects in it stay`);
@@ -58,7 +58,7 @@ export async function leave(hub: ClusterSpec, member: string, waitMs: number): P
   if (own !== null) note(`deno task cluster down --name ${own.name} deletes the cluster, and so does federation down`);
 }
 
-/** `cluster federation kubeconfig` */
+/** Implements `cluster federation kubeconfig`. */
 export async function kubeconfig(
   hub: ClusterSpec,
   { path, member }: { readonly path: boolean; readonly member: string | undefined },

@@ -1,4 +1,4 @@
-/** Logs and exec in whichever member has the pod. */
+/** Implements `federation logs` and `federation exec` on the member cluster that runs the pod. */
 import type { LabelSelector, Pod } from "../../api/gen/types.ts";
 import { formatSelector, type Labels, selectorFromLabels, selectorFromObject } from "../../api/labels.ts";
 import { errorFromBody } from "../../api/status.ts";
@@ -35,7 +35,7 @@ const maxFollowedPods = 50;
 /** A longer line is printed in pieces. */
 const maxLineLength = 1024 * 1024;
 
-/** @throws CliError when there is none */
+/** Finds the matching pods in all members. @throws CliError if there are none */
 async function findPods(
   hub: ClusterSpec,
   { pod: reference, selector, namespace, member }: PodFlags,
@@ -71,7 +71,7 @@ function podSelectorOf({ kind, spec }: { readonly kind?: string; readonly spec?:
   return formatSelector(selector ?? []);
 }
 
-/** `cluster federation logs`. Lines of several pods begin with the member and the pod. */
+/** Implements `cluster federation logs`. With several pods, each line is prefixed with its member and pod. */
 export async function logs(
   hub: ClusterSpec,
   flags: PodFlags & { readonly follow: boolean; readonly tail: number | undefined },
@@ -111,7 +111,7 @@ async function printLines({ body }: Response, prefix: string): Promise<void> {
   if (rest !== "") print(prefix + rest);
 }
 
-/** `cluster federation exec`. Of a workload's pods it takes one that is Ready, as kubectl does. */
+/** Implements `cluster federation exec`. Given a workload, it picks a Ready pod, as kubectl does. */
 export async function exec(
   hub: ClusterSpec,
   flags: PodFlags & { readonly command: readonly string[]; readonly stdin: boolean; readonly tty: boolean },

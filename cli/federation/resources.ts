@@ -1,4 +1,4 @@
-/** Finds resources by the words that kubectl takes, and asks every member at once. */
+/** Resolves kubectl-style resource names, and queries all member clusters concurrently. */
 import type { APIGroupList, APIResourceList } from "../../api/gen/types.ts";
 import { parseSelector, SelectorError } from "../../api/labels.ts";
 import { errorFromBody } from "../../api/status.ts";
@@ -25,7 +25,7 @@ export interface Resource {
   readonly namespaced: boolean;
 }
 
-/** A member that has not answered its first request by then is left out. */
+/** A member that does not respond to its first request within this time is skipped. */
 const firstResponseMs = 3_000;
 
 /** @throws ApiError */
@@ -35,14 +35,14 @@ export async function getJson<T>(transport: Transport, path: string, accept = "a
   throw errorFromBody(response.status, await response.json().catch(() => null));
 }
 
-/** `deployment/web` as its two words. @throws CliError */
+/** Splits a reference such as `deployment/web` into resource and name. @throws CliError */
 export function splitReference(text: string): [resource: string, name: string | undefined] {
   const [resource = "", name, ...surplus] = text.split("/");
   if (surplus.length === 0 && ![resource, name].some((word) => /^\.{0,2}$/.test(word ?? "-"))) return [resource, name];
   throw usageError(`Invalid object "${text}": use KIND/NAME, such as deployment/web`);
 }
 
-/** @throws CliError for a selector that no member would take */
+/** @throws CliError if the label selector is invalid */
 export function checkSelector(selector: string | undefined): void {
   try {
     parseSelector(selector ?? "");
@@ -52,7 +52,7 @@ export function checkSelector(selector: string | undefined): void {
   }
 }
 
-/** @param word a plural, short name or kind, perhaps with its group: `deploy`, `deployments.apps` */
+/** Looks up a resource by plural, short name or kind, with an optional group: `deploy`, `deployments.apps`. */
 export async function findResource(transport: Transport, word: string): Promise<Resource | null> {
   const [, name = "", group] = /^([^.]*)(?:\.(.*))?$/s.exec(word.toLowerCase()) ?? [];
   async function findIn(apiVersion: string): Promise<Resource | null> {
@@ -78,7 +78,7 @@ function rootOf(apiVersion: string): string {
   return `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
 }
 
-/** @param namespace undefined: all */
+/** Returns the API path of a collection or object. Without a namespace, it covers all namespaces. */
 export function pathOf({ apiVersion, plural, namespaced }: Resource, namespace?: string, name?: string): string {
   const parts = [...namespaced && namespace ? ["namespaces", namespace] : [], plural, ...name ? [name] : []];
   return `${rootOf(apiVersion)}/${parts.map(encodeURIComponent).join("/")}`;
@@ -96,13 +96,13 @@ export interface Answer<T> {
 }
 
 export interface Answers<T> extends Disposable {
-  /** In the order of the members' names. */
+  /** The results, sorted by member name. */
   readonly answers: readonly Answer<T>[];
-  /** False: a member failed, and has been named on stderr. */
+  /** False if a member failed. Its error has been printed to stderr. */
   readonly isComplete: boolean;
 }
 
-/** Asks all members at once, or only one. The connections stay open until the result is disposed of. */
+/** Queries all members concurrently, or only the given one. Connections stay open until the result is disposed. */
 export function askMembers<T>(
   { hub, member: only }: { readonly hub: ClusterSpec; readonly member: string | undefined },
   platform: Platform,

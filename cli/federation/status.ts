@@ -39,9 +39,9 @@ export interface FederationStatus {
 interface MemberRow {
   readonly name: string;
   readonly state: "Ready" | "NotReady" | "Leaving";
-  /** Why it is not Ready, or "". */
+  /** The reason why the member is not Ready, or "". */
   readonly message: string;
-  /** The name of its cluster on this machine, if `federation up` made it. */
+  /** The name of the member's local cluster, if `federation up` created it. */
   readonly cluster: string | null;
   readonly apiServer: string;
   readonly version: string;
@@ -49,7 +49,7 @@ interface MemberRow {
   readonly region: string;
   readonly nodes: { readonly ready: number; readonly all: number };
   readonly taints: readonly string[];
-  /** The hub's objects in the member that no Work stands for. Null if the member could not be searched. */
+  /** Hub-managed objects in the member that have no corresponding Work. Null if the search failed. */
   readonly unaccounted: readonly UnaccountedObject[] | null;
 }
 
@@ -57,11 +57,11 @@ interface Placement {
   readonly namespace: string;
   readonly kind: string;
   readonly name: string;
-  /** Null for a kind without replicas, here and in `members`. */
+  /** Null for kinds without replicas. The same applies to `members[].replicas`. */
   readonly replicas: number | null;
   /** `ready` is null while the member is not Ready. */
   readonly members: readonly { name: string; replicas: number | null; ready: number | null }[];
-  /** Moves under way and conditions that are not met, or "". */
+  /** Describes evictions in progress and unmet conditions, or is "" if there are none. */
   readonly detail: string;
 }
 
@@ -72,10 +72,10 @@ const periodMs = 1_000;
 /** A search lists every kind of a member, so `--watch` repeats it less often. */
 const searchPeriodMs = 10_000;
 const searchLimitMs = 5_000;
-/** Rows of a table; `-o json` has all. */
+/** The maximum number of table rows. `-o json` is not truncated. */
 const shownRowsMax = 40;
 
-/** `cluster federation status`. @returns 3 unless every member is Ready */
+/** Implements `cluster federation status`. @returns exit code 3 unless every member is Ready */
 export async function status(
   hub: ClusterSpec,
   { output, watch }: { readonly output: "text" | "json"; readonly watch: boolean },
@@ -161,12 +161,12 @@ async function memberRow(hub: ClusterSpec, member: Cluster): Promise<Omit<Member
 
 function placementOf({ spec, status }: ResourceBinding, readyMembers: ReadonlySet<string>): Placement {
   const { resource: { namespace = "", kind, name }, replicas = null, clusters = [], requiredBy = [] } = spec;
-  // A dependency is wherever its workloads are.
+  // A dependency is placed in every cluster that runs a workload requiring it.
   const required = requiredBy.flatMap((each) => each.clusters).map(({ name }) => [name, null] as const);
   const placed = new Map([...required, ...clusters.map(({ name, replicas = null }) => [name, replicas] as const)]);
   const members = [...placed].map(([name, replicas]) => {
     const reported = status?.aggregatedStatus?.find((each) => each.clusterName === name);
-    // Jobs and many custom resources have no such field.
+    // Jobs and many custom resources lack `readyReplicas`, so their health is used instead.
     const count = Number(dig(reported?.status, "readyReplicas") ?? (reported?.health === "Healthy" ? replicas : 0));
     const ready = replicas !== null && readyMembers.has(name) ? count : null;
     return { name, replicas, ready };

@@ -1,4 +1,4 @@
-/** The commands of kind that find, describe and delete clusters. */
+/** Implements the kind commands that list, describe and delete clusters. */
 import { delimiter } from "node:path";
 import { absolute, failedError, usageError } from "../../cluster/system/mod.ts";
 import {
@@ -16,7 +16,7 @@ import { balancerUrl, kubernetesServiceAddress, workersOf } from "../../cluster/
 import { directoryState } from "../../cluster/directory/mod.ts";
 import { note, print, progress } from "../output.ts";
 
-/** Makes `--kubeconfig` the one kubeconfig of this process. */
+/** Sets KUBECONFIG for this process to the value of `--kubeconfig`. */
 export function useKubeconfig(file: string | undefined): void {
   if (!file) return;
   const path = absolute(file);
@@ -28,7 +28,7 @@ export function nodesOf(cluster: KindCluster): string[] {
   return workersOf(cluster).map(({ node }) => node);
 }
 
-/** As Go's `%q` prints a list. */
+/** Formats a list as Go's `%q` does. */
 function quoted(names: readonly string[]): string {
   return `[${names.map((name) => JSON.stringify(name)).join(" ")}]`;
 }
@@ -39,7 +39,7 @@ export async function deleteCluster(name: string, kubeconfig: string | undefined
   await remove(name);
 }
 
-/** @param names null: all */
+/** Deletes the named clusters, or all kind clusters if `names` is null. */
 export async function deleteClusters(names: readonly string[] | null, kubeconfig: string | undefined): Promise<void> {
   useKubeconfig(kubeconfig);
   const chosen = names ?? (await kindClusters()).map(({ kindName }) => kindName);
@@ -47,7 +47,7 @@ export async function deleteClusters(names: readonly string[] | null, kubeconfig
   progress(`Deleted clusters: ${quoted(chosen)}`);
 }
 
-/** A cluster that does not exist is no error. Only a spec that names it as kind's allows a deletion. */
+/** Deletes a cluster only if its spec marks it as created by `kind`. A missing cluster is not an error. */
 async function remove(kindName: string): Promise<void> {
   const cluster = await findKindCluster(kindName);
   const name = cluster?.name ?? ownNameOf(kindName);
@@ -69,7 +69,7 @@ export async function getClusters(): Promise<void> {
   for (const name of names) print(name);
 }
 
-/** @param name null: of all clusters */
+/** Prints the nodes of one cluster, or of all clusters if `name` is null. */
 export async function getNodes(name: string | null): Promise<void> {
   const nodes = (await kindClusters()).filter(({ kindName }) => name === null || kindName === name).flatMap(nodesOf);
   for (const node of nodes) print(node);

@@ -1,4 +1,4 @@
-/** `kind create cluster`: `up` with kind's defaults, names and messages. */
+/** Implements `kind create cluster`, which is `up` with kind's defaults, names and messages. */
 import { createCluster, readManifests } from "../../cluster/operations/lifecycle/mod.ts";
 import { controlPlaneRole } from "../../cluster/compat/config/mod.ts";
 import { alignNodes, byDefault, type ConfigurationRecord, hasOwnPodNetwork } from "../../cluster/model/mod.ts";
@@ -15,7 +15,7 @@ import { configurable, requestOf, type UpFlags } from "../up_flags.ts";
 import { useKubeconfig } from "./clusters.ts";
 
 export interface CreateFlags {
-  /** Undefined: the file's, else `kind`. */
+  /** Defaults to the name in the configuration file, then to `kind`. */
   readonly name: string | undefined;
   readonly config: string | undefined;
   readonly image: string | undefined;
@@ -24,7 +24,7 @@ export interface CreateFlags {
   readonly kubeconfig: string | undefined;
 }
 
-/** kind's `--wait` may be short or absent, since running out of it is no failure there. */
+/** The minimum timeout. Scripts may pass a short `--wait` or none, because kind does not fail when it expires. */
 const minWaitMs = 120_000;
 
 export async function create(flags: CreateFlags): Promise<void> {
@@ -44,7 +44,7 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
   }
   progress(`Creating cluster "${kindName}" ...`);
   if (flags.image) note(`The node image ${flags.image} is not used: Kubernetes is ${ownVersions.kubernetes}`);
-  // Each value was made by the reader of its flag.
+  // The cast is safe, because each value came from its flag's parser.
   const given = record.values as UpFlags;
   const { nodes, ports, images, manifests } = record.extras;
   const objects = await readManifests(manifests);
@@ -72,18 +72,18 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
   progress(`kubectl cluster-info --context ${contextName(spec)}${file}`);
 }
 
-/** The file and the variables of `up` count, as they do there. What they leave open is as in kind. */
+/** Resolves the settings from the file and the environment as `up` does, then applies kind's defaults. */
 async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRecord; kindName: string }> {
   const { given, sources } = defaultsOf(configurable);
-  // SAUROPOD_NAME is meant for the other verbs.
+  // SAUROPOD_NAME does not apply to kind commands.
   const others = new Map([...sources].filter(([name]) => name !== "name"));
   const { values, origins, extras } = await configured(configurable, given, others, flags.config || undefined);
-  const isOpen = (name: string) => origins[name] === byDefault;
-  const kindName = checkKindName(flags.name ?? (isOpen("name") ? "kind" : String(values.name)));
-  // No fallback to the process runtime: a suite's images would not run there.
+  const isUnset = (name: string) => origins[name] === byDefault;
+  const kindName = checkKindName(flags.name ?? (isUnset("name") ? "kind" : String(values.name)));
+  // Never fall back to the process runtime, which cannot run a test suite's images.
   const runtime = values.runtime === "auto" ? "container" : (values as UpFlags).runtime;
   const isIsolable = runtime !== "auto" && hasOwnPodNetwork({ runtime }) && values.cniConfDir === undefined;
-  if (isIsolable && values.isolateNodes === false && !isOpen("isolateNodes")) {
+  if (isIsolable && values.isolateNodes === false && !isUnset("isolateNodes")) {
     note(`Nodes share this machine's files and ports (${origins.isolateNodes})`);
   }
   const defaults = {
@@ -93,7 +93,7 @@ async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRec
     isolateNodes: isIsolable,
     timers: "upstream",
   };
-  const open = Object.entries(defaults).filter(([name]) => isOpen(name));
+  const open = Object.entries(defaults).filter(([name]) => isUnset(name));
   const all: Record<string, unknown> = { ...values, ...Object.fromEntries(open), runtime, name: ownNameOf(kindName) };
   const single = [{ isHollow: false, labels: { [controlPlaneRole]: "" }, taints: [] }];
   const nodes = alignNodes(extras.nodes.length > 0 ? extras.nodes : single, all as UpFlags);

@@ -1,4 +1,4 @@
-/** `kind load`. The images go into the user's image store, which all nodes share. */
+/** Implements `kind load`. The images go into the user's image store, which all nodes share. */
 import { fromUtf8 } from "../../base/bytes.ts";
 import { downloadMs, failedError, findOnPath, mayExist, outputWithin } from "../../cluster/system/mod.ts";
 import { requireKindCluster } from "../../cluster/compat/kind/mod.ts";
@@ -35,9 +35,9 @@ export async function loadFromEngine(images: readonly string[], target: Target):
   }
 }
 
-/** The value of KIND_EXPERIMENTAL_PROVIDER that asks no engine. */
+/** The value of KIND_EXPERIMENTAL_PROVIDER that bypasses all container engines. */
 const ownProvider = "sauropod";
-/** Docker, Podman and nerdctl all exit with 1 whatever went wrong, so only their words tell a missing image. */
+/** Docker, Podman and nerdctl exit with 1 on any error, so a missing image is detected from the message. */
 const noSuchImage = /no such (image|object)|image not known|failed to find image/i;
 const providerHint = `KIND_EXPERIMENTAL_PROVIDER names another engine, or "${ownProvider}" for an image of image build`;
 
@@ -53,7 +53,7 @@ async function findEngines(): Promise<string[]> {
 }
 
 async function loadImage(image: string, engines: readonly string[], archive: string): Promise<void> {
-  // This also refuses what is no image name, before an engine could take it for a flag.
+  // This also rejects an invalid image name before an engine could parse it as a flag.
   const present = await withImages((store) => store.find(image));
   const refusals: string[] = [];
   for (const engine of engines) {
@@ -61,7 +61,7 @@ async function loadImage(image: string, engines: readonly string[], archive: str
     const inspected = await call("image", "inspect", "-f", "{{ .Id }}", image);
     if (!inspected.success) {
       const reason = fromUtf8(inspected.stderr).trim() || `it ended with code ${inspected.code}`;
-      // The engine may have a newer build than the image store, or than the next engine.
+      // Fail rather than fall back, because this engine may hold a newer build of the image.
       if (!noSuchImage.test(reason)) {
         throw failedError(`${engine} cannot say whether it has ${image}: ${reason}`, { hint: providerHint });
       }
@@ -73,11 +73,11 @@ async function loadImage(image: string, engines: readonly string[], archive: str
       return progress(`Image: "${image}" with ID "${id}" found to be already present on all nodes.`);
     }
     progress(`Image: "${image}" with ID "${id}" not yet present, loading...`);
-    await Deno.remove(archive).catch(() => {}); // Podman does not overwrite
+    await Deno.remove(archive).catch(() => {}); // Podman does not overwrite an existing archive.
     const saved = await call("save", "-o", archive, image);
     if (!saved.success) throw failedError(`${engine} cannot save ${image}: ${fromUtf8(saved.stderr).trim()}`);
     await fetchImages([{ path: archive }]);
-    // Podman calls its own builds localhost/NAME. An engine's ID may also be that of an index, which is not kept.
+    // Retag, because Podman names its builds localhost/NAME. The ID may be that of an index, which is not stored.
     return await withImages(async (store) => {
       const loaded = await store.find(id);
       const isNamedById = /^(sha256:)?[0-9a-f]{12,}$/.test(image) && id.includes(image);

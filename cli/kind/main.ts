@@ -1,4 +1,4 @@
-/** `cluster kind`: kind's command line. Every failure exits with 1, and is a line that begins with `ERROR:`. */
+/** Emulates kind's command line. Every failure prints a line starting with `ERROR:` and exits with 1. */
 import { CliError, exitCode } from "../../cluster/system/mod.ts";
 import { runVerb } from "../frame.ts";
 import { note, print, progress, quietVariable } from "../output.ts";
@@ -18,7 +18,7 @@ export async function runKind(given: readonly string[]): Promise<number> {
   return code === exitCode.ok ? code : exitCode.failed;
 }
 
-/** Takes out the flags that may stand anywhere, and rewrites the forms that Go's pflag reads and commander does not. */
+/** Extracts the global flags, and rewrites the syntax that Go's pflag accepts but commander does not. */
 export function normalized(given: readonly string[]): { readonly args: string[]; readonly isQuiet: boolean } {
   const args: string[] = [];
   let isQuiet = false;

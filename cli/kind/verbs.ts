@@ -1,4 +1,4 @@
-/** kind's commands and flags, as of its version 0.33. */
+/** Defines the commands and flags of kind 0.33. */
 import { failedError } from "../../cluster/system/mod.ts";
 import type { Flag } from "../../cluster/model/mod.ts";
 import { ownVersions } from "../../cluster/host/supervisor/mod.ts";
@@ -6,7 +6,7 @@ import { duration, names, path } from "../flags.ts";
 import { print, quietVariable } from "../output.ts";
 import { type Verb, verb, type VerbGroup } from "../verb.ts";
 
-/** Tools compare it as a semantic version, which ignores what follows the plus. */
+/** Tools compare this as a semantic version, which ignores the build metadata after the plus sign. */
 export const kindVersion = `0.33.0+sauropod.${ownVersions.sauropod}`;
 
 export function versionLine(): string {
@@ -22,7 +22,7 @@ const name = {
   default: "kind",
 } as const satisfies Flag;
 
-/** Makefiles pass variables that may be empty, which counts as no file. */
+/** Treats "" as no file, because Makefiles often pass empty variables. */
 function optionalPath(text: string): string {
   return text === "" ? "" : path(text);
 }
@@ -53,7 +53,7 @@ const createCluster = verb({
     kubeconfig,
   },
   async run({ name, ...flags }, sources) {
-    // Only then does the file's name count.
+    // The name in the configuration file applies only if none was given here.
     const isDefault = !sources.has("name") || name === "";
     await (await import("./create.ts")).create({ ...flags, name: isDefault ? undefined : name });
   },

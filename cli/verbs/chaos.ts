@@ -3,7 +3,7 @@ import { duration, share } from "../flags.ts";
 import { type Argument, clusterVerb, type VerbGroup } from "../verb.ts";
 import { chaosRun } from "./chaos_run.ts";
 
-/** How the verbs of `cluster chaos` are told what to break. */
+/** Defines the verbs of `cluster chaos` and the arguments that select their targets. */
 
 const componentArgument = { help: "a component name (store-1) or kind (store)" } as const satisfies Argument;
 const leaderFlag = { help: "choose the current leader of that kind" } as const satisfies Flag;

@@ -6,7 +6,7 @@ import { requireWritableFile } from "../../cluster/system/mod.ts";
 import { atMost, duration, outputFlag, path, wholeNumber } from "../flags.ts";
 import { verb } from "../verb.ts";
 
-/** `200`, `200rps` -> operations a second. */
+/** Parses `200` or `200rps` as operations per second. */
 function rate(text: string): number {
   return atMost(rateMax)(text.replace(/\s*(rps|\/s)\s*$/i, ""));
 }

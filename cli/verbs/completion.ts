@@ -1,7 +1,7 @@
 import { print } from "../output.ts";
 import { type Verb, verb, type VerbGroup } from "../verb.ts";
 
-/** @param verbs returns the table of all verbs, which contains this one */
+/** Defines the `completion` verb. @param verbs returns all verbs lazily, because the list includes this one */
 export const completion = (verbs: () => readonly (Verb | VerbGroup)[]): Verb =>
   verb({
     name: "completion",

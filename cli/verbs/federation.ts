@@ -54,14 +54,14 @@ function labelPairs(text: string, before: Readonly<Record<string, string>> = {})
   return { ...before, ...Object.fromEntries(pairs) };
 }
 
-/** A verb about a federation that exists. Without `--name` it is the default one, or else the only one. */
+/** Defines a verb that acts on an existing federation: the one in `--name`, else the only one, else the default. */
 function hubVerb<const F extends Flags, const A extends Arguments = Record<never, never>>(
   { run, flags, destroys, ...rest }: Pick<Verb, "name" | "summary"> & {
     readonly flags: F;
     readonly takes?: A;
     readonly examples?: readonly string[];
     readonly notes?: string;
-    /** It never guesses the federation. */
+    /** Marks a destructive verb, which never guesses the federation. */
     readonly destroys?: true;
     run(hub: ClusterSpec, given: Given<F, A>): Promise<ExitStatus>;
   },
@@ -72,7 +72,7 @@ function hubVerb<const F extends Flags, const A extends Arguments = Record<never
     async run(given, sources) {
       const [only, ...others] = sources.has("name") || destroys ? [] : await hubNames();
       const hub = await requireHub(only !== undefined && others.length === 0 ? only : String(given.name));
-      // The frame has made each value from the flag or argument of its name.
+      // The cast is safe, because `frame.ts` parsed each value with its flag's or argument's definition.
       return await run(hub, given as Given<F, A>);
     },
   };

@@ -35,7 +35,7 @@ const snapshotRestore = verb({
     workers: clusterOptions.workers,
     runtime: {
       ...clusterOptions.runtime,
-      // This verb has no --cri-socket.
+      // CRI runtimes are excluded, because this verb has no --cri-socket.
       choices: ["auto", ...workerRuntimes.filter((name) => !runtimes[name].usesCriSocket)],
     },
     hollowNodes: clusterOptions.hollowNodes,

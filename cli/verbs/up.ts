@@ -15,7 +15,7 @@ export const up = verb({
   async run({ file, ...flags }, sources) {
     const [{ configured, keepRecord }, { up }] = await Promise.all([import("../config.ts"), import("../up.ts")]);
     const record = await configured(configurable, flags, sources, file);
-    // Each value was made by the reader of its flag.
+    // The cast is safe, because each value came from its flag's parser.
     const given = record.values as typeof flags;
     await up({
       ...requestOf(given),

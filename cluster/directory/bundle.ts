@@ -1,7 +1,7 @@
 /**
- * A checkout's components, bundled: a process that loads hundreds of modules one by one takes twice as long to start and keeps
- * their sources in memory (docs/adr/0053). A bundle is named after the state of the sources, so an outdated one is never run;
- * where there is none, the sources are.
+ * Bundles a checkout's components. Loading hundreds of separate modules doubles a process's startup time and keeps
+ * their sources in memory (docs/adr/0053). A bundle's name is a fingerprint of the sources, so a stale one is never
+ * run. Without a bundle, the sources run directly.
  */
 import { crc32c } from "../../base/crc32c.ts";
 import { utf8 } from "../../base/bytes.ts";
@@ -11,36 +11,36 @@ import { holdBundle, ownBundle } from "./own_bundle.ts";
 import type { Program } from "./program.ts";
 import { type ComponentDefinition, componentKinds, components, entryOf } from "../model/mod.ts";
 
-/** Writes a part of a bundle into its directory. False: the bundler failed. */
+/** Writes one part of a bundle into its directory. Resolves to false if the bundler fails. */
 type Part = (program: Program, into: string) => Promise<boolean>;
 
 const parts: readonly Part[] = [
   (program, into) => bundle(program, ["supervisor", ...bundledEntries(({ per }) => per !== "host")], into),
-  // A host is bundled separately: it imports the other entries, which would become chunks that start nothing.
+  // Host entries import the other entries, which would turn into inert chunks if bundled together.
   (program, into) => bundle(program, ["up", ...bundledEntries(({ per }) => per === "host")], into),
-  // Nearly every cluster runs DNS, and its kubelets would each bundle it after every `up`.
+  // Prebundle DNS, which nearly every cluster runs. Otherwise each kubelet would bundle it after every `up`.
   (program, into) => runBundler(program, [`--output=${into}/dns.bundle.js`], ["dns"]),
 ];
-/** The bundler cannot read `import source`: these are laid beside what it makes. */
-const copied = ["score_module.js", "score.wasm"];
+/** These files are copied next to the output, because the bundler does not support `import source`. */
+const copiedFiles = ["score_module.js", "score.wasm"];
 const packages =
   "addons api apiserver asm base cli client cluster containers controllers federation kubelet platform proxy scheduler store";
 const cache = ".cache";
-/** A bundle that no process holds goes when another is made, but not before its own supervisor had time to start. */
-const keptMs = 600_000;
-/** Components that start together share one look at the sources. */
+/** The minimum age at which an unlocked bundle is deleted. It gives a new bundle's supervisor time to lock it. */
+const minBundleAgeMs = 600_000;
+/** How long a source fingerprint is cached, so that components starting together share one scan. */
 const freshMs = 5_000;
 
 function bundledEntries(test: (definition: ComponentDefinition) => boolean): string[] {
   return componentKinds.filter((kind) => !components[kind].isUnbundled && test(components[kind])).map(entryOf);
 }
 
-/** Makes the bundle of today's sources unless it is there. False: there is none, for whatever reason. */
+/** Builds the bundle for the current sources unless it exists. Returns whether a bundle is available. */
 export function makeBundle(program: Program): Promise<boolean> {
   return makeNamedBundle(program, "", parts);
 }
 
-/** The file that `cluster/entry/NAME.ts` is in the bundle of today's sources; null where there is no such bundle. */
+/** Returns the bundled form of `cluster/entry/NAME.ts`, or null if the current sources have no bundle. */
 export function findBundled(program: Program, name: string): string | null {
   const bundle = bundleOf(program);
   return bundle !== null && exists(`${bundle}/${name}.js`) ? `${bundle}/${name}.js` : null;
@@ -48,7 +48,7 @@ export function findBundled(program: Program, name: string): string | null {
 
 export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
 
-/** The directory with the bundle of {@linkcode envtestEntries}, which stays until this is disposed of. Null: the sources have to be run. */
+/** Locks the bundle of {@linkcode envtestEntries} until disposal. Returns null if the sources must be run instead. */
 export async function holdEnvtestBundle(program: Program): Promise<Disposable & { directory: string } | null> {
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
   const isMade = await makeNamedBundle(program, "-envtest", [(program, into) => bundle(program, envtestEntries, into)]);
@@ -62,7 +62,7 @@ async function makeNamedBundle(program: Program, suffix: string, wanted: readonl
   const target = bundleOf(program, suffix);
   if (target === null) return false;
   if (exists(target)) return true;
-  // Under sudo: root's files would be in the way of the checkout's owner.
+  // Skip bundling under sudo, because root-owned files would block the checkout's owner.
   if (Deno.statSync(program.file("")).uid !== Deno.uid()) return false;
   const unfinished = program.file(`${cache}/${crypto.randomUUID()}.entry`);
   try {
@@ -71,16 +71,16 @@ async function makeNamedBundle(program: Program, suffix: string, wanted: readonl
     const made = await Promise.all(wanted.map((make) => make(program, unfinished)));
     if (made.every(Boolean) && bundleOf(program, suffix) === target) await Deno.rename(unfinished, target);
   } catch {
-    // A checkout that cannot be written to, or another `up` was faster.
+    // The checkout is read-only, or a concurrent `up` finished first.
   }
   await Deno.remove(unfinished, { recursive: true }).catch(() => {});
   return exists(target);
 }
 
-/** Bundles `cluster/entry/NAME.ts` for each name into an existing directory. False: the bundler failed. */
+/** Bundles `cluster/entry/NAME.ts` for each name into an existing directory. Returns whether it succeeded. */
 export async function bundle(program: Program, entries: readonly string[], into: string): Promise<boolean> {
-  for (const name of copied) await Deno.copyFile(program.file(`asm/${name}`), `${into}/${name}`);
-  return await runBundler(program, ["--code-splitting", `--external=./${copied[0]}`, `--outdir=${into}`], entries);
+  for (const name of copiedFiles) await Deno.copyFile(program.file(`asm/${name}`), `${into}/${name}`);
+  return await runBundler(program, ["--code-splitting", `--external=./${copiedFiles[0]}`, `--outdir=${into}`], entries);
 }
 
 async function runBundler(program: Program, flags: readonly string[], entries: readonly string[]): Promise<boolean> {
@@ -89,21 +89,21 @@ async function runBundler(program: Program, flags: readonly string[], entries: r
     .success;
 }
 
-/** Says which file starts `cluster/entry/NAME.ts`. Bundles that it has named are not removed until it is disposed of. */
+/** Resolves an entry name to its bundled or source file, and locks every bundle it returns until disposal. */
 export class EntryFiles implements Disposable {
   readonly #program: Program;
   readonly #held = new Map<string, Deno.FsFile>();
   #bundle: string | null = null;
-  #lookedAt = -Infinity;
+  #scannedAt = -Infinity;
 
   constructor(program: Program) {
     this.#program = program;
   }
 
   of(name: string): string {
-    if (performance.now() - this.#lookedAt > freshMs) {
+    if (performance.now() - this.#scannedAt > freshMs) {
       this.#bundle = bundleOf(this.#program);
-      this.#lookedAt = performance.now();
+      this.#scannedAt = performance.now();
     }
     const bundle = this.#bundle;
     if (bundle === null || !exists(`${bundle}/${name}.js`)) return this.#program.file(`cluster/entry/${name}.ts`);
@@ -116,11 +116,11 @@ export class EntryFiles implements Disposable {
   }
 }
 
-/** Where the bundle of today's sources is or would be; null where none is wanted. */
+/** Returns the bundle directory for the current sources, which may not exist yet, or null if bundling is off. */
 function bundleOf(program: Program, suffix = ""): string | null {
-  // Profiles name functions by their files.
+  // Profiling needs the sources, because profiles identify functions by file.
   if (isCompiled() || Deno.env.has("SAUROPOD_PROFILE") || Deno.env.get("SAUROPOD_BUNDLE") === "0") return null;
-  // A young process that runs from a bundle was started by one that had just looked.
+  // Skip the scan in a process just started from a bundle, because its parent has just done it.
   if (suffix === "" && ownBundle !== null && performance.now() < freshMs) return ownBundle;
   const root = program.file("");
   const lines = [Deno.version.deno];
@@ -134,7 +134,7 @@ function bundleOf(program: Program, suffix = ""): string | null {
   try {
     for (const path of ["deno.json", "deno.lock", ...packages.split(" ")]) note(path);
   } catch {
-    return null; // Files come and go just now.
+    return null; // The sources changed during the scan.
   }
   return `${root}${cache}/${crc32c(utf8(lines.sort().join("\n"))).toString(16)}${suffix}.entry`;
 }
@@ -144,6 +144,8 @@ function removeUnused(parent: string): void {
     if (!name.endsWith(".entry")) continue;
     using directory = Deno.openSync(`${parent}/${name}`);
     const ageMs = Date.now() - (directory.statSync().mtime?.getTime() ?? 0);
-    if (ageMs > keptMs && directory.tryLockSync(true)) Deno.removeSync(`${parent}/${name}`, { recursive: true });
+    if (ageMs > minBundleAgeMs && directory.tryLockSync(true)) {
+      Deno.removeSync(`${parent}/${name}`, { recursive: true });
+    }
   }
 }

@@ -1,4 +1,4 @@
-/** A federation is named after its hub. This file says which clusters of this machine belong to it. */
+/** Determines which local clusters belong to a federation. A federation is named after its hub. */
 import { notReadyError, readTextIfPresent } from "../system/mod.ts";
 import { dataDirectory, layout } from "./home.ts";
 import { type ClusterSpec, isHub } from "../model/mod.ts";
@@ -6,37 +6,37 @@ import { checkName, clusterNames, parseSpec, readSpec } from "./spec_file.ts";
 
 export const defaultHub = "hub";
 
-/** Each has a zone that is named by a letter. */
+/** The limit exists because each member's zone is named with one letter. */
 export const maxOwnMembers = 26;
 
-/** `member1`, `member2` and so on, as in Karmada's tutorials. */
+/** Returns `member1`, `member2` and so on, as in Karmada's tutorials. */
 export function memberNames(count: number): string[] {
   return Array.from({ length: count }, (_, i) => `member${i + 1}`);
 }
 
-/** `zone-a` for `member1`. */
+/** Returns a member's zone, such as `zone-a` for `member1`. */
 export function zoneOf(member: string): string {
   return `zone-${String.fromCharCode("a".charCodeAt(0) + memberNames(maxOwnMembers).indexOf(member))}`;
 }
 
-/** The name by which other verbs know a member that `federation up` made. */
+/** Returns the cluster name of a member that `federation up` created. */
 export function clusterNameOf(hub: string, member: string): string {
   return hub === defaultHub ? member : `${hub}-${member}`;
 }
 
-/** Whether `federation up` made the cluster, as that hub or as one of its members. */
+/** Returns true if `federation up` created the cluster as the given hub or as one of its members. */
 export function belongsTo(hub: string, { name, federation }: Pick<ClusterSpec, "name" | "federation">): boolean {
   if (federation?.role !== "member") return federation !== undefined && name === hub;
   return federation.hub === hub && name === clusterNameOf(hub, federation.name);
 }
 
-/** The cluster that `federation up` made for a member. Null: it was deleted, though another may have its name now. */
+/** Returns the spec of a member's local cluster, or null if it was deleted or an unrelated cluster has its name. */
 export async function memberSpecOf(hub: string, member: string): Promise<ClusterSpec | null> {
   const spec = await readSpec(clusterNameOf(hub, member)).catch(() => null);
   return spec !== null && belongsTo(hub, spec) ? spec : null;
 }
 
-/** Also of a cluster whose removal was interrupted. Null: there is none, or it cannot be read. */
+/** Returns a cluster's spec, even if its removal was interrupted, or null if it is missing or unreadable. */
 export async function lastSpecOf(name: string): Promise<ClusterSpec | null> {
   const removed = `${dataDirectory(name)}/${layout.removedSpec}`;
   try {
@@ -63,7 +63,7 @@ export async function requireHub(name: string): Promise<ClusterSpec> {
   });
 }
 
-/** A command line for a hint. */
+/** Returns a `federation` command line for use in a hint. */
 export function federationCommand(hub: string, words: string): string {
   return `deno task cluster federation ${words}${hub === defaultHub ? "" : ` --name ${hub}`}`;
 }

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { failedError, systemFailure } from "../system/mod.ts";
 
-/** Where clusters live: `$SAUROPOD_HOME`, else `~/.sauropod`; one directory a cluster, plus the register of slices. */
+/** Returns `$SAUROPOD_HOME` or `~/.sauropod`, which holds one directory per cluster and the address slice registry. */
 export function homeDirectory(): string {
   const explicit = Deno.env.get("SAUROPOD_HOME");
   if (explicit !== undefined && explicit !== "") return resolve(explicit);
@@ -18,33 +18,33 @@ export function dataDirectory(name: string): string {
   return `${homeDirectory()}/${name}`;
 }
 
-/** The images of this machine's user, which all clusters share. No cluster can have that name. */
+/** Returns the image store that all of this user's clusters share. The dot avoids clashes with cluster names. */
 export function imageDirectory(): string {
   return `${homeDirectory()}/.images`;
 }
 
-/** Paths inside one cluster's data directory. Sockets are named relative to it: a unix path holds 107 bytes at most. */
+/** Paths relative to a cluster's data directory. Sockets use them as is, to fit the 107-byte Unix socket path limit. */
 export const layout = {
   spec: "cluster.json",
-  /** Held by whoever changes the spec. */
+  /** Locked while the spec is being changed. */
   specLock: "cluster.lock",
-  /** Held by whoever creates, starts, stops, restores or removes the cluster. */
+  /** Locked while a command creates, starts, stops, restores or removes the cluster. */
   lifecycleLock: "lifecycle.lock",
   /** The remaining steps of an `up`. The file is removed once the cluster is complete. */
   creation: "creation.json",
   /** The spec is renamed to this before the first file is deleted. */
   removedSpec: "cluster.json.removed",
   kubeconfig: "kubeconfig",
-  /** The changes that the cluster's context made to the user's kubeconfig. */
+  /** Records the changes made to the user's kubeconfig, so that they can be undone. */
   kubeconfigUndo: "kubeconfig.undo.json",
-  /** The same for the kubeconfig of the user who called sudo. */
+  /** Records the changes made to the kubeconfig of the user who invoked sudo. */
   callersKubeconfigUndo: "kubeconfig.sudo.undo.json",
   pki: "pki",
   /** The keys for encryption at rest. */
   encryption: "config/encryption.yaml",
   /** The settings of `up`, with their origins. */
   configuration: "configuration.json",
-  /** The copy of the program that a cluster of the npm package runs. */
+  /** The cluster's private copy of the program, used when running from the npm package. */
   program: "program",
   /** The apiservers' configuration files, in Kubernetes's formats. They are read at every start. */
   config: "config",
@@ -57,7 +57,7 @@ export const layout = {
   state: "run/state.json",
   /** The running processes that one supervisor hands over to the next. */
   handover: "run/handover.json",
-  /** Held by whoever scales or upgrades the cluster. */
+  /** Locked while the cluster is being scaled or upgraded. */
   reshapeLock: "run/reshape.lock",
   /** The components that must be replaced for a changed spec to take effect; absent once they are. */
   staleComponents: "run/stale-components.json",
@@ -70,15 +70,15 @@ export const layout = {
   localMembers: "run/local-members.json",
   /** A federation member's JSON list of the other members' address ranges. */
   linkedClusters: "run/linked-clusters.json",
-  /** A rootless member has one directory here for each of those members, with the frame relay that leads there. */
+  /** In a rootless member, holds one directory per local member, with the frame relay to that member. */
   links: "run/links",
-  /** Where the host opens connections to the pods of a rootless cluster. */
+  /** The socket through which the host connects to the pods of a rootless cluster. */
   podsSocket: "run/pods.sock",
-  /** Locked by the kubelet that evicts. */
+  /** A lock that lets only one kubelet evict pods at a time. */
   eviction: "run/eviction",
   /** The injected faults. The file is empty when there are none. */
   faults: "run/faults.json",
-  /** Bytes by component that the supervisor cannot explain by the cluster's data. */
+  /** Each component's memory usage beyond what the cluster's data accounts for, in bytes. */
   unexplainedMemory: "run/unexplained-memory.json",
   /** The error of the last scheduled backup. The file is absent after a success. */
   backupFailure: "run/backup-failure",
@@ -96,21 +96,21 @@ export const layout = {
   /** The working directory of the egress relay inside a rootless cluster. */
   relay: "run/relay",
   relayPid: "run/relay.pid",
-  /** Where the egress relay hands the pods' connections to the port forwarder. */
+  /** The socket on which the egress relay passes pod connections to the port forwarder. */
   outlet: "run/outlet.sock",
 } as const;
 
-/** Less free space than this counts as a full disk: a start writes sockets, logs and the state of its processes. */
+/** The free space needed to start a cluster, which writes sockets, logs and process state. */
 const minFreeBytes = 1024 * 1024;
 
-/** Creates the home directory, or says why it cannot be written. */
+/** Creates the home directory if needed and returns it. Throws if it is not writable. */
 export async function ensureHome(): Promise<string> {
   const home = homeDirectory();
   await requireWritable(home);
   return home;
 }
 
-/** Creates the directory when it is missing. @throws CliError when nothing can be written there, or next to nothing */
+/** Creates the directory if needed. @throws CliError if it is not writable or the disk is almost full */
 export async function requireWritable(directory: string): Promise<void> {
   const probe = `${directory}/.probe-${crypto.randomUUID().slice(0, 8)}`;
   try {

@@ -6,25 +6,25 @@ import { bundleDirectoryOf } from "./own_bundle.ts";
 /** The program that a cluster's processes run: a Deno executable, and this product's files. */
 export interface Program {
   readonly deno: string;
-  /** The path of a file named as in the repository. */
+  /** Maps a repository-relative file name to its absolute path. */
   file(name: string): string;
 }
 
-/** The command that runs an entry file. @param flags for Deno, beside those that every process of a cluster has */
+/** Returns the command that runs an entry file. @param flags extra Deno flags */
 export function denoRun({ deno, file }: Program, flags: readonly string[], entry: string, ...args: string[]): Command {
   const common = ["--allow-all", "--no-prompt", "--no-check", "--quiet", `--config=${file("deno.json")}`];
-  // Without it Deno reads and keeps every module that might be imported. Not for sources, which may be edited meanwhile.
+  // Otherwise Deno preloads every dynamically importable module. Sources need that, as they may be edited later.
   if (bundleDirectoryOf(entry) !== null) common.push("--unstable-lazy-dynamic-imports");
   return { program: deno, args: ["run", ...common, ...flags, entry, ...args] };
 }
 
-/** This program where it lies: for what ends before its caller does. */
+/** The running program at its current location. Use it only for subprocesses that exit before their parent. */
 export const ownProgram: Program = { deno: Deno.execPath(), file: (name) => programFile(name) };
 
 /**
- * This program as the processes of a cluster may use it for as long as they run. A checkout is its owner's to keep. An npm
- * package lies in a cache that npm empties or fills anew when it likes, and Deno with it: a cluster has a copy beside its
- * data, which goes when its processes have ended ({@linkcode removeProgram}).
+ * Returns a program that stays available while the cluster runs. A checkout is used in place. npm may clear its cache
+ * at any time, so the package and Deno are copied into the cluster's directory until {@linkcode removeProgram} deletes
+ * them.
  */
 export async function keepProgram(name: string): Promise<Program> {
   if (!isCompiled()) return ownProgram;
@@ -40,17 +40,17 @@ export async function keepProgram(name: string): Promise<Program> {
   return { deno, file: (file) => `${directory}/${file.replace(/\.ts$/, ".js")}` };
 }
 
-/** Says which build of the package this is; written when it is packed (`tools/package/`). */
+/** The file that identifies the package's build. `tools/package/` writes it. */
 export const buildFile = "build.txt";
 
-/** Nothing of the cluster runs any more. */
+/** Deletes the cluster's copy of the program. All of its processes must have exited. */
 export async function removeProgram(name: string): Promise<void> {
   await Deno.remove(`${dataDirectory(name)}/${layout.program}`, { recursive: true }).catch((error) => {
     if (!(error instanceof Deno.errors.NotFound)) throw error;
   });
 }
 
-/** Written anew and not by their modes: those of an installed package may be read-only. */
+/** Copies a directory without preserving modes, because an installed package's files may be read-only. */
 export async function copyDirectory(from: string, to: string): Promise<void> {
   await Deno.mkdir(to, { recursive: true, mode: 0o755 });
   for await (const { name, isDirectory } of Deno.readDir(from)) {
@@ -59,7 +59,7 @@ export async function copyDirectory(from: string, to: string): Promise<void> {
   }
 }
 
-/** Another file system, and a file that is somebody else's, cannot be linked to. */
+/** Hard-links a file, or copies it if it is on another filesystem or owned by another user. */
 export async function linkOrCopy(from: string, to: string): Promise<void> {
   await Deno.link(from, to).catch(() => Deno.copyFile(from, to));
 }

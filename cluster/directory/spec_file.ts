@@ -44,7 +44,7 @@ export async function readSpec(name: string): Promise<ClusterSpec | null> {
   return parseSpec(text, path);
 }
 
-/** For a cluster's own processes, whose working directory is the cluster's. */
+/** Reads the spec from the working directory. For use in a cluster's own processes. */
 export function readOwnSpec(): ClusterSpec {
   return parseSpec(Deno.readTextFileSync(layout.spec), layout.spec);
 }
@@ -71,7 +71,7 @@ export async function requireSpec(name: string): Promise<ClusterSpec> {
   return spec;
 }
 
-/** @param directory the cluster's own */
+/** Writes the spec atomically into the cluster's directory. */
 export async function writeSpec(directory: string, spec: ClusterSpec): Promise<void> {
   await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n", 0o600, true);
 }

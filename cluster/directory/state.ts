@@ -8,8 +8,8 @@ import { dataDirectory, homeDirectory, layout } from "./home.ts";
 import { isClusterName } from "./spec_file.ts";
 
 /**
- * The life cycle of a cluster's directory. A command may be killed at any point, so the files alone tell whether a
- * directory holds a cluster, the remains of an interrupted command, or somebody else's data.
+ * Tracks the lifecycle of a cluster's directory. A command may be killed at any point, so the files alone must show
+ * whether it holds a cluster, the leftovers of an interrupted command, or unrelated data.
  */
 
 /** The settings and objects that `up` applies to a new cluster once it runs. */
@@ -18,11 +18,11 @@ export interface Bootstrap {
   readonly objects: readonly ManifestObject[];
 }
 
-/** How far the creation of a cluster has come; `layout.creation` holds it until the cluster is complete. */
+/** The progress of a cluster's creation, stored in `layout.creation` until the cluster is complete. */
 export type Creation =
   /** Files are being written. No process has run, so there is no data to lose. */
   | { readonly step: "prepare" }
-  /** All files are there: `start` can finish it. */
+  /** All files are written, so `start` can finish the creation. */
   | ({ readonly step: "start" } & Bootstrap);
 
 export type DirectoryState =
@@ -31,10 +31,10 @@ export type DirectoryState =
   | "cluster"
   /** Left by an `up` that was interrupted before anything ran, or by an interrupted `down`. */
   | "discardable"
-  /** Not made by this program: never changed or removed. */
+  /** Not created by Sauropod, and therefore never modified or removed. */
   | "foreign";
 
-/** Removed last, so that a half-removed directory is still recognized. */
+/** These files are removed last, so that a half-removed directory is still recognized. */
 export const markers: readonly string[] = [layout.creation, layout.removedSpec, layout.lifecycleLock];
 
 export async function directoryState(name: string, disk: Disk): Promise<DirectoryState> {
@@ -42,30 +42,30 @@ export async function directoryState(name: string, disk: Disk): Promise<Director
   if (entries === null) return "absent";
   const has = (entry: string) => entries.includes(entry);
   if (has(layout.removedSpec) || entries.every((entry) => isScratch(entry))) return "discardable";
-  // An earlier release knows nothing of the marker, and may have started the cluster since.
+  // Check for logs too, because an older release ignores the marker and may have started the cluster.
   if (!has(layout.logs) && (await readCreation(name, disk))?.step === "prepare") return "discardable";
-  const hasAuthority = await namesIfDirectory(disk, `${dataDirectory(name)}/${layout.pki}`).then((files) =>
+  const hasPki = await namesIfDirectory(disk, `${dataDirectory(name)}/${layout.pki}`).then((files) =>
     files?.includes("sa.key")
   );
-  return has(layout.spec) || markers.some(has) || hasAuthority === true ? "cluster" : "foreign";
+  return has(layout.spec) || markers.some(has) || hasPki === true ? "cluster" : "foreign";
 }
 
 function isScratch(entry: string): boolean {
   return entry === layout.lifecycleLock || (entry.startsWith(layout.creation) && entry.endsWith(".tmp"));
 }
 
-/** Every directory that `down --all` removes, sorted: also half-made, half-removed and damaged clusters. */
+/** Returns the sorted directories that `down --all` removes, including incomplete and damaged clusters. */
 export async function clusterDirectories(disk: Disk): Promise<string[]> {
   const names: string[] = [];
   for (const name of (await namesIfDirectory(disk, homeDirectory()) ?? []).filter(isClusterName).sort()) {
-    // An empty directory may be anyone's.
+    // An empty directory may not be Sauropod's.
     if ((await namesIfDirectory(disk, dataDirectory(name)).catch(() => null) ?? []).length === 0) continue;
     if (await directoryState(name, disk) !== "foreign") names.push(name);
   }
   return names;
 }
 
-/** Held while a command creates, starts, stops, restores or removes a cluster. It ends with the process. */
+/** Held while a command creates, starts, stops, restores or removes a cluster. Process exit releases it. */
 export interface LifecycleLock extends Disposable {
   /** False once the directory has been removed, even if another one has taken its name. */
   isCurrent(): Promise<boolean>;
@@ -84,7 +84,7 @@ export async function lockLifecycle(name: string, platform: Platform, waitMs = d
   throw new DeadlineError(`another command that starts, stops or removes cluster "${name}"`, timeoutMs);
 }
 
-/** @throws CliError when a new cluster cannot have this name. Changes nothing. */
+/** Checks that a new cluster can use this name, without changing anything. @throws CliError if it cannot */
 export async function requireUnusedName(name: string, disk: Disk): Promise<void> {
   const state = await directoryState(name, disk);
   if (state === "foreign") throw foreignDirectory(name);
@@ -103,13 +103,13 @@ export function foreignDirectory(name: string): CliError {
   });
 }
 
-/** Null: the cluster is complete. */
+/** Returns the creation progress, or null if the cluster is complete. */
 export async function readCreation(name: string, disk: Disk): Promise<Creation | null> {
   const text = await textIfPresent(disk, `${dataDirectory(name)}/${layout.creation}`);
   return text === null ? null : JSON.parse(text);
 }
 
-/** @param creation null: the cluster is complete */
+/** Records the creation progress. Null marks the cluster as complete. */
 export async function writeCreation(name: string, creation: Creation | null, disk: Disk): Promise<void> {
   const path = `${dataDirectory(name)}/${layout.creation}`;
   if (creation === null) await disk.remove(path);
@@ -118,8 +118,8 @@ export async function writeCreation(name: string, creation: Creation | null, dis
 
 /** The resources of the machine that a new cluster claims. Each is claimed once, after all checks have passed. */
 export interface Claims {
-  /** Takes the cluster's directory. @throws CliError when the name is taken */
+  /** Claims the cluster's directory. @throws CliError if the name is taken */
   directory(): Promise<string>;
-  /** Keeps a reservation until the cluster's processes listen, or have failed to. */
+  /** Holds a reservation until the cluster's processes are listening or have failed. */
   hold(reservation: Disposable): void;
 }

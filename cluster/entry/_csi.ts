@@ -2,7 +2,9 @@ import { connectCsi, type CsiConnection } from "../../platform/csi/mod.ts";
 import { http2 } from "../../platform/deno/mod.ts";
 import type { Entry } from "./_entry.ts";
 
-/** A socket in the cluster's directory, which is the working directory, is named from there: its path holds 107 bytes. */
+/**
+ * Returns a CSI dialer. It uses relative paths inside the cluster's directory, to fit the 107-byte socket path limit.
+ */
 export function csiConnector(
   { dataDirectory, platform: { timers } }: Entry,
 ): (socket: string, onLost: () => void) => CsiConnection {

@@ -5,7 +5,7 @@ import { layout } from "../directory/home.ts";
 import { isClusterAddress } from "../host/network/ranges.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 
-/** For servers that the cluster's users name: webhooks, OIDC issuers, scheduler extenders. */
+/** Returns the clients for user-configured servers: webhooks, OIDC issuers and scheduler extenders. */
 export function outboundClients(spec: ClusterSpec, { network }: Platform): Clients {
   const clients = { postHttps, http: network.http };
   if (!isRootless(spec)) return clients;

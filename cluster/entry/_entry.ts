@@ -24,18 +24,14 @@ import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { components } from "../model/components.ts";
 import { clientsStartMs } from "../model/supervision.ts";
 
-/** A process that runs all components needs some percent of a core at rest. */
+/** The CPU usage, as a fraction of a core, below which an all-in-one process counts as idle. */
 const hostBusyShare = 0.15;
 
-/**
- * The context that a live host gives to an instance. Entry files add the parts that only a real machine has to the
- * shared `wiring/`.
- */
+/** A component instance's context in a real process. Entry files add host-only dependencies to the shared `wiring/`. */
 export type Entry = InstanceContext;
 
 /**
- * The life of a component's process: read the spec, start, report, stop on SIGTERM or SIGINT.
- * argv: the component's name.
+ * Runs a component's process: reads the spec, starts, reports status, and stops on SIGTERM or SIGINT. argv: its name.
  */
 export async function runEntry(start: (entry: Entry) => Promise<Component> | Component): Promise<void> {
   holdOwnBundle();
@@ -53,7 +49,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   showProcess(platform.metrics);
   keepWritingCounts(platform);
   collectAtRest(platform.timers);
-  // Before anything is dialled: a component that starts again inside a partition stays inside it.
+  // Apply faults before dialing, so that a component restarted during a partition stays partitioned.
   applyTable(name, decodeTable(tryRead(layout.faults)), disturbable);
   listenForFaults(name, disturbable, platform);
   if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
@@ -64,7 +60,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
 
   const component = await start({
     spec,
-    currentSpec: following(spec, platform),
+    currentSpec: createSpecReader(spec, platform),
     instance,
     timers: timersOf(spec.timers),
     platform,
@@ -88,7 +84,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   await component.ready;
   report.ready = true;
   send();
-  // A member is never paused for so long: its leader would be missed.
+  // Raft members skip the post-start garbage collection, whose pause could trigger an election.
   if (!definition.isRaftMember) {
     const othersStartMs = definition.wave === "servers" ? clientsStartMs(processesOf(spec)) : 0;
     forgetStart(platform.timers, { othersStartMs, ...definition.per === "host" && { busyShare: hostBusyShare } });
@@ -103,8 +99,8 @@ export function showProcess(metrics: Metrics): void {
 
 const specFreshMs = 1_000;
 
-/** Read when asked for, so that an idle component is not woken for it. */
-function following(spec: ClusterSpec, { clock, log }: Platform): () => ClusterSpec {
+/** Returns a getter that rereads the spec on demand. There is no timer, so an idle component is not woken. */
+function createSpecReader(spec: ClusterSpec, { clock, log }: Platform): () => ClusterSpec {
   let readAt = clock.monotonic();
   let lastText = "";
   return () => {
@@ -129,7 +125,7 @@ export function hasPkiFile(file: string): boolean {
   return exists(`${layout.pki}/${file}`);
 }
 
-/** The certificate, key and authority files of `name` under `pki/`. */
+/** Reads the certificate, key and CA certificate of `name` from `pki/`. */
 export function readIdentity(name: string, authority = "ca"): TlsIdentity {
   return { cert: readPkiFile(`${name}.crt`), key: readPkiFile(`${name}.key`), ca: readPkiFile(`${authority}.crt`) };
 }

@@ -8,7 +8,7 @@ import { layout } from "../directory/home.ts";
 import { heartbeatMs } from "../host/supervisor/watchdog.ts";
 import { asFaultTable, type FaultTable } from "../host/faults/table.ts";
 
-/** How long until a component asks again for the supervisor that it has lost. */
+/** The delay before a component reconnects to the supervisor. */
 const redialMs = 1_000;
 
 export interface FaultTargets {
@@ -21,7 +21,7 @@ export function applyTable(name: string, table: FaultTable, targets: FaultTarget
   targets.disk.condition = table.disks.find((each) => each.component === name) ?? null;
 }
 
-/** Holds the component's faults at what the supervisor says, and sends it heartbeats, for as long as the process lives. */
+/** Applies the supervisor's fault table and sends it heartbeats for the lifetime of the process. */
 export function listenForFaults(
   name: string,
   targets: FaultTargets,

@@ -2,8 +2,8 @@ import { loadLiveMemoryMeter } from "../../platform/deno/mod.ts";
 import { layout } from "../directory/home.ts";
 
 /**
- * Where `soak:broken` has set SOAK_LIVE_MEMORY, a SIGWINCH makes this process collect its garbage, and write what is
- * left to `run/NAME.memory`. Other processes ignore that signal.
+ * If SOAK_LIVE_MEMORY is set (by `soak:broken`), SIGWINCH makes this process collect garbage and write its live memory
+ * to `run/NAME.memory`.
  */
 export async function reportLiveMemoryOnSignal(name: string): Promise<void> {
   if (!Deno.env.has("SOAK_LIVE_MEMORY")) return;

@@ -4,19 +4,16 @@ import type { Timer } from "../../platform/mod.ts";
 import { findFirewallFor, workerNetworkOf } from "../host/network/pod_network.ts";
 import type { Entry } from "./_entry.ts";
 
-/**
- * How often what a worker's pods need is made again where it is missing: a firewall that is loaded anew takes foreign rules
- * away, a network manager foreign routes, and nobody tells.
- */
+/** How often the pod network is reconciled. Firewall reloads and network managers silently delete rules and routes. */
 const renewMs = 10_000;
 
 export interface MaintainedNetwork {
   readonly network: PodNetwork;
-  /** Leaves it as it is: pods outlive their kubelet. */
+  /** Stops reconciling but leaves the network in place, because pods outlive their kubelet. */
   stop(): void;
 }
 
-/** The network of this component's worker, there when it resolves; null where pods are on the loopback. */
+/** Sets up the worker's pod network and keeps reconciling it. Returns null if pods use the loopback interface. */
 export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNetwork | null> {
   const { spec, instance, platform, dataDirectory } = entry;
   const { log, timers } = platform;
@@ -24,7 +21,7 @@ export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNet
   const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
   if (network === null) return null;
   for (const lacking of (await network.setUp()).lacking) log.warn(lacking);
-  // One for all: the machine has one firewall.
+  // Only one worker checks, because all share the machine's firewall.
   if ((instance.number === 1 || spec.joined !== undefined) && spec.cni === undefined) void lookForFirewall(entry);
   let timer: Timer;
   let stopped = false;
@@ -44,7 +41,7 @@ export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNet
   };
 }
 
-/** Nobody waits for it; what it finds is in the log, and `cluster status` says so. */
+/** Checks in the background whether a firewall blocks pod traffic, and reports it in the log and `cluster status`. */
 async function lookForFirewall({ spec, instance, platform, dataDirectory, reportRole }: Entry): Promise<void> {
   const { log } = platform;
   try {

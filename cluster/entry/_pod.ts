@@ -19,31 +19,31 @@ export interface InPod {
   readonly platform: Platform;
   readonly client: RestClient;
   readonly transport: Transport;
-  /** The URLs that `transport` asks. */
+  /** The API server URLs that `transport` uses. */
   readonly servers: readonly string[];
   readonly tls: Partial<TlsIdentity>;
-  /** "": it has none. */
+  /** Returns the bearer token, or "" if there is none. */
   token(): string;
-  /** Where to listen: everywhere, unless the pod shares the machine's network as those of the process runtime do. */
+  /** The listen address: all interfaces, unless the pod shares the host's network, as with the process runtime. */
   readonly host: string;
-  /** A file of the container, by its absolute path. */
+  /** Reads a file by its absolute path in the container. */
   read(path: string): string;
 }
 
 const account = "/var/run/secrets/kubernetes.io/serviceaccount";
-/** Tokens are good for an hour, and replaced long before. */
+/** How often the token is reread. Tokens last an hour and are rotated well before they expire. */
 const tokenMs = 60_000;
-/** How far above its port a Service answers where the proxies may not bind that. */
+/** The offset added to a Service's privileged port when the proxies cannot bind it. */
 const lowPortOffset = 20_000;
 
 const root = (Deno.env.get("SAUROPOD_ROOT") ?? "").replace(/\/$/, "");
 
-/** With these an add-on runs beside any cluster, in no pod. */
+/** The flags that let an add-on run outside a pod, against any cluster. */
 export const outsideFlags = { kubeconfig: String, "bind-address": String };
-/** The flags of add-ons that serve an API. The directory has `tls.crt` and `tls.key`. */
+/** The flags of add-ons that serve an API. `cert-dir` must contain `tls.crt` and `tls.key`. */
 export const extensionFlags = { ...outsideFlags, "secure-port": portNumber, "cert-dir": String };
 
-/** Runs an add-on until it is told to end. */
+/** Runs an add-on until SIGTERM or SIGINT. */
 export async function runInPod(
   name: string,
   start: (pod: InPod) => Component | Promise<Component>,
@@ -77,7 +77,7 @@ export async function runInPod(
   collectAtRest(platform.timers);
 }
 
-/** Where a path of the container is: the process runtime has its mounts below a directory. */
+/** Resolves a container path. The process runtime places a container's mounts under a root directory. */
 export function inContainer(path: string): string {
   return root + path;
 }

@@ -1,4 +1,4 @@
-/** Where CPU profiles go; unset: none are taken, and nothing of this is loaded. Set by `bench --profile`. */
+/** The directory for CPU profiles, set by `bench --profile`. If it is unset, the profiler is not loaded. */
 export const profileDirectory: string | undefined = Deno.env.get("SAUROPOD_PROFILE");
 
 const samplingMicroseconds = 1_000;

@@ -4,24 +4,24 @@ import type { Component, TlsIdentity } from "../../platform/mod.ts";
 import { serveComponent } from "../host/supervisor/component_server.ts";
 import type { Entry } from "./_entry.ts";
 
-/** A component that is scraped over TLS: who its certificate says it is, and how it asks who may. */
-interface Secure {
+/** The TLS identity of a metrics endpoint, and the API client used to authorize scrapers. */
+interface SecureServing {
   readonly tls: TlsIdentity;
   readonly client: RestClient;
 }
 
-/** The same component, which can be scraped at its metrics URL: before it is ready, and for as long as it runs. */
+/** Wraps a component so that its metrics are served from before it is ready until it stops. */
 export async function withMetrics(
   { instance, platform }: Entry,
   component: Component,
-  secure?: Secure,
+  secure?: SecureServing,
 ): Promise<Component> {
   let ready = false;
   void component.ready.then(() => void (ready = true), () => {});
   const auth = secure === undefined ? {} : {
     secure: {
       tls: secure.tls,
-      // Loaded here: members, gateways and the balancer know nothing of the API.
+      // Imported lazily, because store members, gateways and the balancer do not need the API client.
       auth: (await import("../../client/mod.ts")).createDelegatedAuth({ anonymous: true }, {
         ...platform,
         client: secure.client,

@@ -6,15 +6,15 @@ type Readers = Readonly<Record<string, (text: string) => unknown>>;
 
 export type Settings<Known extends Readers> = { readonly [Name in keyof Known]?: ReturnType<Known[Name]> };
 
-/** Ends an add-on's program for a mistake of whoever started it. */
+/** Prints a usage error and exits with code 2. */
 export function refuse(message: string): never {
   console.error(message);
   Deno.exit(2);
 }
 
 /**
- * The flags of an add-on's program, each by its reader.
- * @param prefix with `LOG`, `--max-size` may also be the variable `LOG_MAX_SIZE`, which `kubectl set env` changes
+ * Parses an add-on's flags with the readers in `known`.
+ * @param prefix the environment variable prefix: with `LOG`, `LOG_MAX_SIZE` also sets `--max-size`
  */
 export function readSettings<Known extends Readers>(
   args: readonly string[],
@@ -42,7 +42,7 @@ export function readSettings<Known extends Readers>(
   return Object.fromEntries(settings);
 }
 
-/** @param words the least, as it is typed */
+/** Adds a lower bound to a parser. @param words the minimum, in the flag's own syntax */
 export function atLeast(read: (text: string) => number, words: string): (text: string) => number {
   return (text) => {
     if (read(text) < read(words)) throw new ValueError(`Give ${words} or more, not "${text}".`);

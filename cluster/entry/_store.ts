@@ -6,14 +6,14 @@ import { type ExternalStore, isRootless } from "../model/spec.ts";
 import { connectMembers } from "../wiring/store.ts";
 import { type Entry, readPkiFile } from "./_entry.ts";
 
-/** The cluster's store: its own members, the nearest first, or the etcd that it was told to use. */
+/** Connects to the cluster's own store members, nearest first, or to the configured external etcd. */
 export async function openStore(entry: Entry): Promise<Store> {
   const { spec, instance, platform } = entry;
   if (spec.store === undefined) return connectMembers(entry);
-  // Loaded only then: gRPC costs an apiserver's start some milliseconds.
+  // Imported lazily, because loading gRPC slows down the apiserver's start.
   const { connectEtcd, startCompactor } = await import("../../store/etcd/mod.ts");
   const { etcdSocket } = await import("../host/rootless/etcd_egress.ts");
-  // After `upgrade`, the port forwarder may still be an earlier version's, which forwards nothing.
+  // After `upgrade`, the port forwarder may still be an older version that does not forward etcd.
   const isForwarded = isRootless(spec) && await platform.disk.stat(etcdSocket(0)) !== null;
   const endpoints = spec.store.endpoints.map((each, i) => isForwarded ? `unix:${etcdSocket(i)}` : each);
   const first = instance.number % endpoints.length;
@@ -21,7 +21,7 @@ export async function openStore(entry: Entry): Promise<Store> {
     endpoints: [...endpoints.slice(first), ...endpoints.slice(0, first)],
     ...(spec.store.tls && !isForwarded ? { tls: readTls(spec.store) } : {}),
   }, { ...platform, dialHttp2: http2.dial });
-  startCompactor({ store, timers: platform.timers, log: platform.log }); // as long as this process runs
+  startCompactor({ store, timers: platform.timers, log: platform.log }); // It runs until the process exits.
   return store;
 }
 

@@ -4,13 +4,13 @@ import { layout } from "../directory/home.ts";
 
 export interface ComponentTracer {
   readonly tracer: Tracer;
-  /** The same component, which writes its last spans when it has stopped. */
+  /** Wraps a component so that it flushes the remaining spans after it stops. */
   readonly closing: (component: Component) => Component;
 }
 
 /**
- * Where a component's spans go: `logs/traces-COMPONENT.jsonl`, which is not there before the first one. Nothing is sent
- * anywhere: whoever has a collector lets it read the files.
+ * Opens a tracer that appends to `logs/traces-COMPONENT.jsonl`, created on the first span. Spans are never exported,
+ * but a collector can read the file.
  */
 export function openTracer(component: string, platform: Platform): ComponentTracer {
   const { clock, random } = platform;

@@ -27,23 +27,24 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, Enter>> = {
   proxy,
   "hollow-nodes": async (entry) => (await import("./hollow_nodes.ts")).hollowNodes(entry),
   etcd,
-  registry: async (entry) => (await import("./registry.ts")).registry(entry), // few have one
+  // Lazy, because few clusters have a registry.
+  registry: async (entry) => (await import("./registry.ts")).registry(entry),
   machines: async (entry) => (await import("./machines.ts")).machines(entry),
   federation: async (entry) => (await import("./federation.ts")).federation(entry),
   cloud: async (entry) => (await import("./cloud.ts")).cloud(entry),
 };
 
 /**
- * Every component of the cluster in this process, each through the same factory and the same sockets as in one of its
- * own: a runtime and its compiled code once instead of twenty times. The price: Raft shares the event loop with all
- * others, one crash takes all down (and the supervisor starts all again), and nothing can be killed by itself.
+ * Runs all components in this process, with the same factories and sockets as separate processes use. This saves about
+ * twenty copies of the runtime. In exchange, Raft shares the event loop with everything else, one crash restarts all
+ * components, and none can be killed individually.
  */
 export function allInOne(entry: Entry): Component {
   gatherEntropy();
   const instances = instancesOf(entry.spec);
   const started = new Map<string, Promise<Component>>();
   const ready = Promise.withResolvers<void>();
-  // One at a time: the components of the workers all set up the machine's network.
+  // Components start one at a time, because the workers' components all configure the host's network.
   const starts = new Mutex();
   const pool = new InstancePool({
     spawn(instance) {
@@ -67,10 +68,10 @@ export function allInOne(entry: Entry): Component {
 
 async function enter(entry: Entry, instance: Instance): Promise<Component> {
   invariant(instance.kind !== "all-in-one", "a host is no instance of its own");
-  // Each is scraped at its own address, and shows of its own what others show too.
+  // Each component has its own registry and endpoint, with its own copy of the process metrics.
   const metrics = createMetrics();
   showProcess(metrics);
-  // Only whoever has a process of its own has a role to report.
+  // Roles are reported per process, so `reportRole` is a no-op here.
   const platform = { ...entry.platform, metrics };
   return await entries[instance.kind]({ ...entry, platform, instance, reportRole: () => {} });
 }

@@ -27,7 +27,7 @@ export async function apiserver(entry: Entry): Promise<Component> {
       authentication: openClusterInfo(spec, authentication),
       ...frontProxy(),
       declarationOf,
-      // Control planes come and go while this runs.
+      // Reread the spec, because control planes can be added or removed at runtime.
       askWhy: (pod) => askWhy(readOwnSpec(), pod),
       ...omitUndefined({ encryption }),
       ...(auditPolicy === undefined || auditFile === null ? {} : { audit: { policy: auditPolicy, log: auditFile } }),
@@ -48,7 +48,7 @@ export async function apiserver(entry: Entry): Promise<Component> {
 
 if (import.meta.main) await runEntry(apiserver);
 
-/** Machines that are to join read where the cluster is and how to know it before they can prove anything. */
+/** Allows anonymous access to cluster-info, which joining machines read before they have credentials. */
 function openClusterInfo(
   { listen }: Entry["spec"],
   authentication: Required<ServerConfig>["authentication"],
@@ -57,18 +57,18 @@ function openClusterInfo(
   return { ...authentication, anonymous: { enabled: true, paths: [clusterInfoPath], health: true } };
 }
 
-/** The types package as it lies in Deno's cache; read file by file, when someone wants an explanation. */
+/** Reads a type's declaration file from Deno's npm cache, on demand, for `kubectl explain`. */
 function declarationOf(className: string): string | undefined {
   try {
     const file = import.meta.resolve(`@kubernetes/client-node/dist/gen/models/${className}.d.ts`);
     return Deno.readTextFileSync(new URL(file));
   } catch {
-    // Not fetched, or not in there: then there is nothing to say.
+    // The package is not cached or lacks this type.
     return undefined;
   }
 }
 
-/** Clusters made before there was one have none: their apiservers ask no extension apiserver. */
+/** Loads the front-proxy identity. Older clusters lack one, so they do not proxy to extension apiservers. */
 function frontProxy(): { frontProxy?: FrontProxy } {
   if (!hasPkiFile("front-proxy-client.key")) return {};
   return { frontProxy: { ...readIdentity("front-proxy-client", "front-proxy-ca"), clientCa: readPkiFile("ca.crt") } };

@@ -31,7 +31,7 @@ export async function balancer(entry: Entry): Promise<Component> {
   return await withMetrics(entry, withPodAccess(withMappings(balancer, currentSpec, platform), spec, platform));
 }
 
-/** The apiservers of this machine, and the balancers of other machines that have some. */
+/** Returns this machine's apiservers and the balancers of the other control-plane machines. */
 function backendsOf(spec: ClusterSpec): BalancerConfig["backends"] {
   const { local, machines } = topologyOf(spec);
   return machines.filter(hasControlPlane).flatMap((machine) => {
@@ -43,10 +43,7 @@ function backendsOf(spec: ClusterSpec): BalancerConfig["backends"] {
   });
 }
 
-/**
- * Returns the addresses of other machines' apiservers, which this balancer answers for. It covers machines that join
- * later too.
- */
+/** Returns the addresses of other machines' apiservers, including future ones, on which this balancer listens. */
 function remoteApiServerAddresses(spec: ClusterSpec): string[] {
   if (spec.joined === undefined && spec.roster === undefined) return [];
   const own = ownMachine(spec)?.controlPlanes ?? [];

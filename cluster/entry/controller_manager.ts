@@ -20,7 +20,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
     localVolumes: spec.joined === undefined ? openLocalVolumes(entry) : undefined,
     volumesOf(node, nodes) {
       const origin = volumeOrigin(node, nodes, podPrefix(spec));
-      // A connection of HTTP/1.1 is dropped with a request that times out, so none stays with a machine that lost power.
+      // HTTP/1.1 drops the connection when a request times out, so none lingers to a machine that lost power.
       kubelets ??= platform.network.http.client({ tls, direct: true, http2: false });
       return connectLocalVolumes(origin, kubelets, platform.timers);
     },

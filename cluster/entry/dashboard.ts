@@ -1,7 +1,7 @@
 import { dashboardPod, mountedPage, startDashboard } from "../../addons/dashboard/mod.ts";
 import { runInPod } from "./_pod.ts";
 
-/** `sauropod.dev/dashboard` */
+/** The entry point of the `sauropod.dev/dashboard` image. */
 
 await runInPod("dashboard", async ({ platform, tls, servers, host, read }) => {
   const client = platform.network.http.client({ tls });

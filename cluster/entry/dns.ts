@@ -1,7 +1,7 @@
 import { startDns } from "../../addons/dns/mod.ts";
 import { runInPod } from "./_pod.ts";
 
-/** `sauropod.dev/dns`, the program of the pods that answer the cluster's names. argv: `-conf FILE` */
+/** The entry point of the `sauropod.dev/dns` image, the cluster's DNS server. argv: `-conf FILE` */
 
 const corefile = Deno.args[Deno.args.indexOf("-conf") + 1] ?? "/etc/coredns/Corefile";
 const ownAddress = Deno.env.get("POD_IP") ?? "";

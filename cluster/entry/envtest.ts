@@ -1,6 +1,6 @@
 /**
- * envtest's `kube-apiserver` (docs/testing.md). As `standalone` it serves `Cluster.envtest()` instead: it makes its own keys
- * and kubeconfig, and ends when standard input closes.
+ * Runs envtest's `kube-apiserver` (docs/testing.md). As `standalone` it backs `Cluster.envtest()` instead: it generates
+ * its own keys and kubeconfig, and exits when stdin closes.
  */
 import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";

@@ -1,4 +1,4 @@
-/** envtest's `etcd` (docs/testing.md). It is an entry of its own so that Deno does not read the apiserver's modules for it. */
+/** Runs envtest's `etcd` (docs/testing.md). It is a separate entry, so that Deno does not load the apiserver. */
 import { serveEtcd } from "../compat/envtest/etcd.ts";
 import { runStandIn } from "../compat/envtest/stand_in.ts";
 

@@ -21,7 +21,7 @@ export async function etcd(entry: Entry): Promise<Component> {
       clusterId: storeIdOf(spec),
       memberId: member.name,
       scratchDirectory: layout.run,
-      // A member that nobody has started has no client address yet, and no gateway.
+      // A member that has never started has no client address or gateway yet.
       clientUrl: ({ id, clientAddress }) => clientAddress === "" ? null : gatewayUrl(readOwnSpec(), id),
     },
     { store, own },

@@ -19,7 +19,8 @@ Deno.chdir(Deno.args[0] ?? "");
 const spec = readOwnSpec();
 const platform = createDenoPlatform({ component: "gate" });
 const { network } = platform;
-for (const socket of [layout.pulls, layout.outlet, layout.egress]) await Deno.remove(socket).catch(() => {}); // a killed one's
+// Left by a killed predecessor.
+for (const socket of [layout.pulls, layout.outlet, layout.egress]) await Deno.remove(socket).catch(() => {});
 await servePulls(`unix:${layout.pulls}`, await openImageStore(platform), network.frames);
 await serveTcpEgress(`unix:${layout.outlet}`, (host) => isEgressDenied(host, clusterCidr(spec)), network);
 await serveEgress(`unix:${layout.egress}`, { postHttps, http: network.http }, network.frames);

@@ -13,13 +13,13 @@ export function hollowNodes(entry: Entry): Component {
   const { spec, timers, platform } = entry;
   const tls = readIdentity("hollow-nodes");
   const transport = apiTransport(entry, { tls });
-  // Thousands of nodes: their writes leave together. Heartbeats apart, or a burst of pods would make nodes seem lost.
+  // Writes are batched. Heartbeats get their own batches, or a burst of pods would make nodes look unreachable.
   const heartbeats = createBatchingTransport(transport);
-  // Three of a starting pod's four writes are Events, which nothing waits for.
+  // Events get a low-priority lane. They are three of a starting pod's four writes, and nothing waits for them.
   const { urgent, yielding } = createYieldingLanes(createBatchingTransport(transport));
   const laneOf = (path: string) =>
     path.startsWith("/apis/coordination.k8s.io/") ? heartbeats : eventsPath.test(path) ? yielding : urgent;
-  // Objects are kept as JSON: for so many, turning them into msgpack took a fifth of an apiserver.
+  // Use JSON, because at this scale converting objects to msgpack costs a fifth of an apiserver's CPU.
   const client = componentClient("hollow-nodes", (path, init) => laneOf(path)(path, init));
   const { host, port } = tcpEndpoint(entry.instance);
   const slowness = hollowSlowness(spec);

@@ -3,10 +3,10 @@ import { ingressHome, startIngress } from "../../addons/ingress/mod.ts";
 import { loadTlsStreams } from "../../platform/deno/mod.ts";
 import { runInPod } from "./_pod.ts";
 
-/** `sauropod.dev/ingress`. argv: `[--skip-simulated]` */
+/** The entry point of the `sauropod.dev/ingress` image. argv: `[--skip-simulated]` */
 
-/** V8's engine that takes linear time; `--enable-experimental-regexp-engine` offers it. */
-const linear = "l";
+/** The RegExp flag for V8's linear-time engine, which `--enable-experimental-regexp-engine` enables. */
+const linearTimeFlag = "l";
 
 const { values } = parseArgs({ options: { "skip-simulated": { type: "boolean", default: false } } });
 const tls = await loadTlsStreams();
@@ -16,4 +16,4 @@ await runInPod("ingress", ({ platform, client, host }) =>
     home: ingressHome,
     identity: Deno.env.get("POD_NAME") ?? Deno.hostname(),
     skipsSimulated: values["skip-simulated"],
-  }, { ...platform, client, tls, compile: (expression) => new RegExp(expression, linear) }));
+  }, { ...platform, client, tls, compile: (expression) => new RegExp(expression, linearTimeFlag) }));

@@ -18,12 +18,12 @@ import { isRootless } from "../model/spec.ts";
 import { ownMark } from "../operations/control/cluster_mark.ts";
 
 /**
- * The disk is its user's, not the node's: upstream's parts of it would evict all pods of whoever has a tenth left, though
- * pods took none of it. These amounts are what the cluster itself needs to go on.
+ * The disk is shared with the user's own files, so upstream's 10% threshold would evict all pods on a fairly full
+ * laptop. These thresholds cover only what the cluster needs to keep running.
  */
 const machineThresholds = "memory.available<100Mi,nodefs.available<1Gi,nodefs.inodesFree<1%";
 
-/** At a node's address: the proxy's metrics, the kubelet beside them, and node ports. */
+/** The ports served on a node's address: proxy metrics, the kubelet and the NodePort range. */
 const servedPorts = [{ first: proxyMetricsPort, last: kubeletPort }, { first: 30_000, last: 32_767 }];
 
 export async function kubelet(entry: Entry): Promise<Component> {
@@ -32,19 +32,21 @@ export async function kubelet(entry: Entry): Promise<Component> {
   const { nodeName, tls } = config;
   const { managesContainers, usesCriSocket } = runtimeOf(spec);
   const client = componentClient("kubelet", apiTransport(entry, { tls, http2: true }), "msgpack");
-  const kept = await maintainWorkerNetwork(entry);
+  const maintainedNetwork = await maintainWorkerNetwork(entry);
   const builtIn = { denoPath: Deno.execPath(), denoEnv: Deno.env.toObject(), programs: addOnPrograms };
-  const containers = kept === null || !managesContainers ? undefined : await containersOf(entry, kept.network);
+  const containers = maintainedNetwork === null || !managesContainers
+    ? undefined
+    : await containersOf(entry, maintainedNetwork.network);
   const component = startKubelet({
     ...config,
-    // Kubernetes's signers give a joined machine's kubelet one certificate to ask with and another to answer with.
+    // A joined machine's kubelet has separate client and serving certificates, as Kubernetes's signers issue them.
     tls: hasPkiFile(`${nodeName}-serving.crt`) ? readIdentity(`${nodeName}-serving`) : tls,
     ...containers && { containers },
     ...(usesCriSocket ? { cri: { ...criOf(spec), builtIn } } : {}),
     programs: addOnPrograms,
     hasOneUser: idsOf(spec) === "one",
     denoPath: Deno.execPath(),
-    owner: dataDirectory, // what `cluster stop` sweeps by
+    owner: dataDirectory, // `cluster stop` finds containers by this owner.
     evictionHard: spec.evictionHard ?? machineThresholds,
     evictionTurnFile: `${dataDirectory}/${layout.eviction}`,
     manifestsDirectory: `${config.dataDirectory}/manifests`,
@@ -59,7 +61,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
   return {
     ready: component.ready,
     async stop() {
-      kept?.stop();
+      maintainedNetwork?.stop();
       await component.stop();
     },
   };
@@ -90,7 +92,7 @@ async function machineDeps(
   };
 }
 
-/** Loaded when needed: where containers are processes nobody has images. */
+/** Loads the container runtime's dependencies lazily, because the process runtime uses no images. */
 async function containersOf({ spec, platform }: Entry, network: PodNetwork): Promise<ContainerParts> {
   const { openImageStore } = await import("../host/images/mod.ts");
   const [store, archives] = await Promise.all([openImageStore(platform), loadArchives()]);

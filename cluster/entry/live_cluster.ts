@@ -1,6 +1,6 @@
 /**
- * `Cluster.up()` on behalf of a Node program (cluster/npm/child_cluster.ts). argv: its options as JSON.
- * The cluster lasts until standard input closes, which also happens when that program is killed.
+ * Runs `Cluster.up()` for a Node program (cluster/npm/child_cluster.ts). argv: the options as JSON. The cluster is
+ * removed when stdin closes, which also happens if that program is killed.
  */
 import { errorMessage } from "../../base/errors.ts";
 import { CliError } from "../system/errors.ts";
@@ -12,7 +12,7 @@ function send(message: ChildMessage): void {
   try {
     console.log(JSON.stringify(message));
   } catch {
-    // The program is gone, and the cluster still has to be removed.
+    // The parent has exited, but the cluster must still be removed.
   }
 }
 

@@ -13,7 +13,7 @@ import {
 } from "./_pod.ts";
 import { atLeast, readSettings, refuse, type Settings } from "./_settings.ts";
 
-/** `sauropod.dev/logging`. argv: `store FLAGS` or `collector FLAGS`, as docs/logging.md lists them. */
+/** The entry point of `sauropod.dev/logging`. argv: `store FLAGS` or `collector FLAGS` (see docs/logging.md). */
 
 const storeFlags = {
   ...extensionFlags,

@@ -38,7 +38,7 @@ function virtualIpOf({ spec, instance, platform, dataDirectory }: Entry): Virtua
     if (link === undefined) throw new Error(`this machine does not have the address ${listen}`);
     return { address, link };
   };
-  // The balancer's inner address leads to other machines too, so the address works while this one can renew its Lease.
+  // The local balancer also reaches other machines, so the virtual IP works as long as its Lease can be renewed.
   const ends = { from: `tcp:${address}:${topologyOf(spec).local.apiPort}`, to: `tcp:127.0.0.1:${spec.port}` };
   return {
     hold: async (seconds) => (await import("../../containers/mod.ts")).holdAddress(onLink(), seconds, await deps()),

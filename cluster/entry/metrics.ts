@@ -4,7 +4,7 @@ import { duration, portNumber } from "../../base/values/mod.ts";
 import { extensionFlags, extensionOptions, inContainer, listenAddress, runInPod } from "./_pod.ts";
 import { atLeast, readSettings, refuse } from "./_settings.ts";
 
-/** `sauropod.dev/metrics`. docs/addons.md lists its flags. */
+/** The entry point of the `sauropod.dev/metrics` image. docs/addons.md lists its flags. */
 
 const given = readSettings(Deno.args, "METRICS", {
   ...extensionFlags,

@@ -17,7 +17,7 @@ export async function proxy(entry: Entry): Promise<Component> {
     client: componentClient("proxy", apiTransport(entry, { tls: readIdentity("proxy") }), "msgpack"),
     ...platform,
   };
-  // It listens at the node's address, whichever of kubelet and proxy starts first; the kubelet keeps it.
+  // The proxy may start before the kubelet, so it sets up the node's address too. The kubelet then maintains it.
   const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
   if (network === null) return await withMetrics(entry, startProxy(config, deps));
   const { listenPort } = await network.setUp();
@@ -30,12 +30,12 @@ export async function proxy(entry: Entry): Promise<Component> {
   return await withMetrics(entry, startProxy({ ...config, network: node }, { ...deps, ...more }));
 }
 
-/** None where somebody else connects pods: their packets, and so their policies, are that one's business. */
+/** Returns the kernel dependencies, or none with an external CNI, which handles packets and NetworkPolicies itself. */
 async function kernelOf({ spec, currentSpec, reportRole }: Entry): Promise<{ kernel?: Kernel }> {
   if (hasCniNetwork(spec)) return {};
   return {
     kernel: {
-      mode: spec.proxyMode ?? "userspace", // ADR 41
+      mode: spec.proxyMode ?? "userspace", // See ADR 41.
       ranges: await podRangesOf(spec),
       open: openNetfilter,
       readMachine: () => readMachine(currentSpec()),

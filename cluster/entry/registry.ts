@@ -8,7 +8,7 @@ import { type Entry, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { isRootless } from "../model/spec.ts";
 
-/** For images that are pushed from this machine: `localhost:PORT/app:1`, which every node can pull. */
+/** Serves a local registry. Every node can pull an image that is pushed to it, such as `localhost:PORT/app:1`. */
 export async function registry(entry: Entry): Promise<Component> {
   const { spec, instance, platform, dataDirectory } = entry;
   const parts = { ...platform, archives: await loadArchives() };

@@ -8,7 +8,7 @@ import { outboundClients } from "./_egress.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
-/** Timings kept for `/timings`: who wants all of them asks before so many more pods are scheduled. */
+/** The capacity of the `/timings` ring buffer. A client must poll before it wraps to see every timing. */
 const maxTimings = 16_384;
 
 export async function scheduler(entry: Entry): Promise<Component> {
@@ -19,9 +19,9 @@ export async function scheduler(entry: Entry): Promise<Component> {
     modules: hasUserPlugins ? await loadUserModules() : undefined,
     http: outboundClients(spec, platform).http,
   });
-  // In the cluster's own directory (mode 0700), so no more than that directory's owner can ask.
+  // The cluster's directory has mode 0700, so only its owner can connect.
   const socket = `${layout.run}/${instance.name}.sock`;
-  // A predecessor that was killed left its socket; nobody else ever listens under this component's name.
+  // Remove a socket left by a killed predecessor. No other process uses this name.
   await platform.disk.remove(socket);
   const server = Deno.serve({ path: socket, onListen: () => {} }, (request) => {
     const url = new URL(request.url);
@@ -41,7 +41,7 @@ export async function scheduler(entry: Entry): Promise<Component> {
 
 if (import.meta.main) await runEntry(scheduler);
 
-/** The last timings, numbered from 1. */
+/** Returns a ring buffer of the latest timings, numbered from 1. */
 function timingLog() {
   const ring: SchedulingTiming[] = [];
   let count = 0;

@@ -19,7 +19,7 @@ export async function store(entry: Entry): Promise<Component> {
     throw error;
   });
   await platform.disk.remove(problemPath(".", instance.name));
-  // A member whose disk failed has stopped itself: a new process reads what is durable and begins again.
+  // After a disk failure the member stops itself. Exit, so that a new process recovers from the durable state.
   member.failed.then(async (error) => {
     platform.log.error("the member has stopped itself", { error: error.message });
     if (wasRemoved(error)) await endRemoved(spec, instance.name);
@@ -29,7 +29,7 @@ export async function store(entry: Entry): Promise<Component> {
   return await withMetrics(entry, closing(member));
 }
 
-/** Says why the member cannot use its data and what to do, in the log and for `start` and `status`, and exits. */
+/** If the data is corrupt, records the error and repair hint for the log, `start` and `status`, and exits. */
 async function refuseIfDamaged({ spec, instance, platform }: Entry, error: unknown): Promise<void> {
   if (!(error instanceof StoreError && error.code === "Corrupt")) return;
   platform.log.error(`${instance.name} refuses to start`, {
@@ -40,7 +40,7 @@ async function refuseIfDamaged({ spec, instance, platform }: Entry, error: unkno
   Deno.exit(1);
 }
 
-/** Where all share this process, it begins again, without the member. */
+/** Exits after the member was removed. An all-in-one process drops the member from the spec and is restarted. */
 async function endRemoved(spec: ClusterSpec, name: string): Promise<void> {
   if (spec.allInOne !== true) Deno.exit(removedExitCode);
   const { withoutMember } = await import("../operations/reshape/members.ts");

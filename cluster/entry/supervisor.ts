@@ -20,15 +20,15 @@ import { clientsStartMs } from "../model/supervision.ts";
 import { storeEnvironment } from "../host/store/store_environment.ts";
 import { reportLiveMemoryOnSignal } from "./_live_memory.ts";
 
-// argv: the data directory, and perhaps --defer-standbys. Started detached by `cluster up` and `cluster start`; ends by
-// a `shutdown` request.
+// The supervisor process. `cluster up` and `cluster start` launch it detached, and a `shutdown` request stops it. argv:
+// the data directory, and optionally --defer-standbys.
 const dataDirectory = Deno.args[0] ?? "";
 Deno.chdir(dataDirectory);
 holdOwnBundle();
 const spec = readOwnSpec();
 const platform = createDenoPlatform({ component: "supervisor" });
 await recordProcess(layout.supervisorPid, identify(Deno.pid));
-// Before anything could dial an address of the cluster.
+// Add these routes before anything can dial a cluster address.
 await (await clusterNetworkOf(spec, `${Deno.cwd()}/${layout.network}`, platform))?.addUnreachableRoutes();
 
 void superviseRelay(spec, Deno.cwd(), platform);
@@ -42,16 +42,16 @@ const supervisor = startSupervisor({
   storeMetricsUrls: () => instancesOfKind(readOwnSpec(), "store").flatMap(({ metricsUrl }) => metricsUrl ?? []),
   inherited: await takeHandover(Deno.cwd()),
   defersStandbys: Deno.args.includes("--defer-standbys"),
-  // Here, and not in the CLI: a rootless cluster's links and mounts are in this process's namespaces.
+  // This runs here rather than in the CLI, because a rootless cluster's links and mounts are in this namespace.
   async cleanUp() {
     const { removeFormerWorkers, sweepContainers } = await import("../operations/control/cleanup.ts");
     const current = readOwnSpec();
-    // The cluster runs the pods of a removed machine elsewhere.
+    // A removed machine's pods are rescheduled elsewhere, so all its containers are deleted.
     await (current.isRemoved ? sweepContainers(current.name) : removeFormerWorkers(current, platform));
   },
   relink: () => links.reconcile(),
   onMemberRemoved: ({ name }) => {
-    // Loaded when first needed: members come and go seldom.
+    // Imported lazily, because membership changes are rare.
     void import("../operations/reshape/members.ts")
       .then(({ withoutMember }) => changeSpec(Deno.cwd(), withoutMember(name)))
       .then(() => supervisor.reload())
@@ -60,7 +60,7 @@ const supervisor = startSupervisor({
       );
   },
   async onEnded(instance) {
-    // Loaded when first needed: most supervisors never see a leader die.
+    // Imported lazily, because most supervisors never see a leader exit.
     if (components[instance.kind].lease === undefined) return;
     const [{ releaseLeaseOf }, { adminClient }] = await Promise.all([
       import("../host/supervisor/lease_release.ts"),
@@ -70,7 +70,7 @@ const supervisor = startSupervisor({
   },
   command({ kind, name }) {
     const { needsLargeHeap, isRaftMember } = components[kind];
-    // The first is for SO_REUSEPORT, which the service proxies need.
+    // `--unstable-net` enables SO_REUSEPORT, which the service proxies need.
     const flags = ["--unstable-net", needsLargeHeap ? largeHeapEngineFlags : engineFlags];
     return {
       ...denoRun(ownProgram, flags, entries.of(entryOf(kind)), name),
@@ -81,7 +81,7 @@ const supervisor = startSupervisor({
 
 await supervisor.ready;
 await reportLiveMemoryOnSignal("supervisor");
-// Loaded here: the first component starts sooner.
+// Imported late, so that the first component starts sooner.
 const { startCertificateRenewal } = await import("../host/pki/renewal.ts");
 const certificates = startCertificateRenewal(
   layout.pki,
@@ -96,7 +96,10 @@ const certificates = startCertificateRenewal(
   await renewalOf(spec),
 );
 
-/** Machines that joined together renew together. The old certificates last for months, so this one can wait a day. */
+/**
+ * Waits for the cluster-wide restart lock, because machines that joined together renew together. The old certificates
+ * stay valid for months, so waiting up to a day is safe.
+ */
 async function awaitTurn(): Promise<AsyncDisposable | null> {
   if (readOwnSpec().machineId === undefined) return null;
   const [{ lockRestarts }, { liveControl }] = await Promise.all([
@@ -108,7 +111,7 @@ async function awaitTurn(): Promise<AsyncDisposable | null> {
   return (await poll(platform, { timeoutMs: 86_400_000, intervalMs: 60_000 }, tryLock))?.lock ?? null;
 }
 
-/** Undefined: by the authorities that are here. */
+/** Returns a worker's CSR-based renewal function, or undefined if the local CA keys are used. */
 async function renewalOf({ joined }: ClusterSpec): Promise<typeof renewCertificates | undefined> {
   if (joined === undefined || !isWorkerOnly(spec)) return undefined;
   const [{ renewByRequest }, { adminClient }] = await Promise.all([

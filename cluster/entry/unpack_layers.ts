@@ -1,4 +1,4 @@
-/** Unpacks layers of container images for the store that started it. */
+/** The subprocess that unpacks image layers for the image store. */
 import { unpackerMain } from "../../containers/images/mod.ts";
 import { createDisk, loadArchives } from "../../platform/deno/mod.ts";
 

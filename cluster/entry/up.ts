@@ -1,4 +1,4 @@
-// The verbs that start a cluster, for the bundle: `cluster/main.ts` loads them from there when it is today's.
+// The bundled entry for `up` and `start`. `cluster/main.ts` uses it if the bundle is up to date.
 import { runVerb } from "../../cli/frame.ts";
 import { start } from "../../cli/verbs/start.ts";
 import { up } from "../../cli/verbs/up.ts";

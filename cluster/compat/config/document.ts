@@ -1,16 +1,16 @@
 import { type Alias, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
 import { unpastedYaml } from "../../../base/values/mod.ts";
 
-/** YAML whose every value knows its line and its path, for errors that lead there. JSON is YAML too. */
+/** A YAML or JSON tree in which every value carries its line and path, for error messages. */
 export type Tree = Scalar | Mapping | Listing;
 
 interface SourcePosition {
   readonly line: number;
-  /** `nodes[0].labels`; "" is the whole document. */
+  /** A path such as `nodes[0].labels`, or "" for the document root. */
   readonly path: string;
 }
 
-/** As it is written: who asks for it knows its type, and `080` is a port. */
+/** A scalar kept as source text. The consumer parses it, so `080` can be read as a port. */
 export interface Scalar extends SourcePosition {
   readonly kind: "scalar";
   readonly text: string;
@@ -31,15 +31,15 @@ export class DocumentError extends Error {
   }
 }
 
-/** Aliases can make much of little. */
+/** Limits alias expansion, which can blow a small file up into a huge tree. */
 const nodesMax = 100_000;
 const depthMax = 64;
 
 const start = { line: 0, path: "" };
 
 /**
- * Every document of the text that says anything.
- * @param at where the text itself stands, when it is a value of another document
+ * Parses all non-empty YAML documents in the text.
+ * @param at the position of the text, if it is embedded in another document
  * @throws {DocumentError}
  */
 export function readDocuments(text: string, at: { readonly line: number; readonly path: string } = start): Tree[] {
@@ -83,7 +83,7 @@ class TreeReader {
         const name = textOf(key).trim();
         const at = this.#lineOf(key) ?? line;
         const tree = this.read(value, path === "" ? name : `${path}.${name}`, at, depth + 1);
-        // Keys of this mapping win over merged ones, wherever they stand.
+        // Explicit keys override keys merged with `<<`, regardless of their order.
         if (name !== "<<") entries.set(name, tree.kind === "scalar" ? tree : { ...tree, line: at });
         else for (const [merged, inner] of entriesOf(tree)) if (!entries.has(merged)) entries.set(merged, inner);
       }
@@ -103,7 +103,7 @@ function entriesOf(tree: Tree): (readonly [string, Tree])[] {
   return tree.kind === "listing" ? tree.items.flatMap(entriesOf) : [];
 }
 
-/** Plain words as they were typed, quoted ones as they are meant; nothing is "". */
+/** Returns a plain scalar's source text, a quoted scalar's value, or "" for null. */
 function textOf(node: unknown): string {
   if (!isScalar(node) || node.value === null) return "";
   return node.type === "PLAIN" && node.source !== undefined ? node.source : String(node.value);

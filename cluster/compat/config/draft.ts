@@ -4,13 +4,13 @@ import { path, readValue, valueTypes } from "../../options/mod.ts";
 import type { Tree } from "./document.ts";
 import { Reading } from "./reading.ts";
 
-/** A configuration in the making: what every format's reader fills. */
+/** A mutable configuration that the reader of each file format fills in. */
 export class Draft extends Reading {
   readonly nodes: NodeSettings[] = [];
   readonly ports: PortMapping[] = [];
   readonly images: ImageSource[] = [];
   readonly manifests: ManifestSource[] = [];
-  /** The base of relative paths; "" is the working directory. */
+  /** The base directory for relative paths, or "" for the working directory. */
   directory = "";
   readonly #fields: Flags;
   readonly #values = new Map<string, { value: unknown; line: number }>();
@@ -20,7 +20,7 @@ export class Draft extends Reading {
     this.#fields = fields;
   }
 
-  /** Gives the field of that name, which is a flag's, what stands in `tree`. */
+  /** Parses `tree` as the value of the flag `name` and stores it. */
   say(name: string, tree: Tree): void {
     const field = this.#fields[name];
     if (field === undefined) throw new Error(`up has no flag ${name}`);
@@ -39,7 +39,7 @@ export class Draft extends Reading {
       : `${this.directory}/${read.replace(/^\.\//, "")}`;
   }
 
-  /** A value that follows from others. */
+  /** Stores a derived value without parsing it. */
   set(name: string, value: unknown, { line }: Tree): void {
     this.#values.set(name, { value, line });
   }

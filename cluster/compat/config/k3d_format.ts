@@ -12,13 +12,13 @@ import { refuseRestriction } from "./restrictions.ts";
 /** k3d's configuration: https://k3d.io/stable/usage/configfile, pkg/config/v1alpha5. */
 export const k3dFormat = { apiVersion: "k3d.io/v1alpha5", kind: "Simple" } as const;
 
-/** The same fields, as far as they are read here. */
+/** The previous version, which is identical in all fields that are read here. */
 export const olderK3dFormat = { ...k3dFormat, apiVersion: "k3d.io/v1alpha4" } as const;
 
-/** Where k3d's own registry listens unless told otherwise is anywhere; here it is where registries usually are. */
+/** k3d picks a random registry port by default. Sauropod uses the conventional one. */
 const registryPort = "5000";
 
-/** A node in the making: servers come first. */
+/** The settings collected for one node. Servers are numbered before agents. */
 interface K3dNode {
   readonly labels: Record<string, string>;
   readonly taints: Taint[];
@@ -36,7 +36,7 @@ export function readK3d(draft: Draft, tree: Tree): void {
   };
   const make = (length: number, labels: Record<string, string>) =>
     Array.from({ length }, (): K3dNode => ({ labels: { ...labels }, taints: [] }));
-  // k3s's servers take pods as well.
+  // k3s servers also run pods, so they are not tainted.
   const nodes = {
     servers: make(count("servers", 1, maxControlPlanes), { [controlPlaneRole]: "true" }),
     agents: make(count("agents", 0, maxWorkers), {}),
@@ -97,7 +97,7 @@ function readManifest(draft: Draft, tree: Tree): void {
   if (text !== "") draft.manifests.push({ name, text });
 }
 
-/** `[ADDRESS:][HOSTPORT:]PORT[/PROTOCOL][@FILTER]` */
+/** Reads a port mapping of the form `[ADDRESS:][HOSTPORT:]PORT[/PROTOCOL][@FILTER]`. */
 function readPort(draft: Draft, tree: Tree, nodes: K3dNodes): void {
   let [filters, port]: [string[], Tree | null] = [[], null];
   draft.fields(tree, {
@@ -119,15 +119,15 @@ function readPort(draft: Draft, tree: Tree, nodes: K3dNodes): void {
   draft.addPort(tree, { listenAddress, hostPort, nodePort, ...(node === null ? {} : { node }) });
 }
 
-/** The one node that is meant; null: k3d's load balancer, which asks all of them. */
+/** Returns the single node that the filters select, or null for k3d's load balancer, which covers all nodes. */
 function nodeOf(filters: readonly string[], { servers }: K3dNodes): string | null {
   const [, group = "", index] = /^(server|agent)s?:(\d+)(?::direct)?$/.exec(filters[0] ?? "") ?? [];
   if (index === undefined || filters.length > 1) return null;
   return `worker-${Number(index) + 1 + (group === "agent" ? servers.length : 0)}`;
 }
 
-/** `server:0`, `agent:*`, `servers:0,2`, `agent:1-3`, `all` */
-function chosen(filters: readonly string[], { servers, agents }: K3dNodes): readonly K3dNode[] {
+/** Returns the nodes that match filters such as `server:0`, `agent:*`, `servers:0,2`, `agent:1-3` or `all`. */
+function selectNodes(filters: readonly string[], { servers, agents }: K3dNodes): readonly K3dNode[] {
   if (filters.length === 0 || filters.includes("all")) return [...servers, ...agents];
   return filters.flatMap((filter) => {
     const [, group, subset = "*"] = /^(server|agent)s?(?::([\d,*-]+))?/.exec(filter) ?? [];
@@ -178,7 +178,7 @@ function readK3s(draft: Draft, tree: Tree, nodes: K3dNodes): void {
         [name]: (each) => value = each,
         nodeFilters: (each) => filters = draft.items(each).map((filter) => draft.text(filter)),
       });
-      if (value !== null) read(value, chosen(filters, nodes));
+      if (value !== null) read(value, selectNodes(filters, nodes));
     }
   };
   const label = (each: Tree, of: readonly K3dNode[]) => {

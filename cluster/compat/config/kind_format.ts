@@ -49,7 +49,7 @@ export function readKind(draft: Draft, tree: Tree): void {
     );
   }
   draft.set("controlPlanes", controlPlanes, tree);
-  // As kubeadm has it, the control plane's node takes pods only where there is no other.
+  // As with kubeadm, control-plane nodes run pods only if there are no workers.
   const isTainted = controlPlanes < nodes.length;
   const first = nodes.findIndex((node) => node.isControlPlane);
   const seen = new Set<Tree>();
@@ -66,12 +66,12 @@ function isControlPlane(draft: Draft, node: Tree): boolean {
 }
 
 interface NodePosition {
-  /** From 1: the node is called worker-NUMBER. */
+  /** The 1-based number in the node's name, worker-NUMBER. */
   readonly number: number;
-  /** kubeadm makes the cluster there, and the others join. */
+  /** True for the node on which kubeadm would run `init`. The others would run `join`. */
   readonly isFirst: boolean;
   readonly isTainted: boolean;
-  /** The patches of the whole cluster. */
+  /** The cluster-level kubeadm patches. */
   readonly patches: Tree | null;
   /** The patches that an earlier node has read. */
   readonly seen: Set<Tree>;
@@ -106,7 +106,7 @@ function readNode(draft: Draft, { tree, isControlPlane }: KindNode, position: No
   draft.nodes.push({ isHollow: false, labels, taints });
 }
 
-/** Every node may say the same. */
+/** Returns a handler that adds its note only once, even if several nodes set the field. */
 function noteOnce(draft: Draft, field: string, why: string): Handler {
   return (tree) => {
     if (!draft.notes.some((note) => note.endsWith(why))) draft.noted(why)({ ...tree, path: field });
@@ -125,14 +125,14 @@ function readMount(draft: Draft, tree: Tree): NodeMount {
   return { tree, hostPath, containerPath, readOnly };
 }
 
-/** Nodes are this machine: what would be mounted where it is already, is there, and nothing is anywhere else. */
+/** Accepts a node mount only if its host and container paths are equal, because nodes use the host's filesystem. */
 export function requireSamePath(draft: Draft, { tree, hostPath, containerPath, readOnly, isRead }: NodeMount): void {
   if (isRead === true) return;
   if (readOnly === true) {
     const way = "remove that, and set readOnly in the pods' volumeMounts";
     return draft.refuse(tree, `a node's mount cannot be readOnly (:ro), so pods could change ${hostPath}: ${way}`);
   }
-  // An isolated node would not see it.
+  // Disable node isolation, which would hide the host path.
   if (hostPath === containerPath) return draft.set("isolateNodes", false, tree);
   const way = `pods see this machine's own files: name ${hostPath} in their hostPath volumes, and leave this out`;
   draft.refuse(tree, way);
@@ -143,7 +143,7 @@ function readNetworking(draft: Draft, tree: Tree): void {
   draft.fields(tree, {
     ipFamily: draft.only(/^ipv4$/i, draft.refused("clusters speak IPv4 alone")),
     apiServerPort(each) {
-      // kind: 0 and -1 are any port.
+      // In kind, 0 and -1 mean any free port.
       if (!["0", "-1"].includes(draft.text(each))) draft.say("port", each);
     },
     apiServerAddress: (each) => readListen(draft, each),

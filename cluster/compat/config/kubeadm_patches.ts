@@ -5,23 +5,23 @@ import { ignored } from "./reading.ts";
 import { refuseRestriction } from "./restrictions.ts";
 import type { Taint } from "../../model/mod.ts";
 
-/** A directory of this machine that kind shows to a node, perhaps under another name. */
+/** A host directory that kind mounts into a node, possibly at a different path. */
 export interface NodeMount {
   readonly tree: Tree;
   readonly hostPath: string;
   readonly containerPath: string;
   readonly readOnly?: boolean;
-  /** A file of it was the apiserver's, and was read by the name it has here. */
+  /** Set once an apiserver file flag has been resolved to a host path through this mount. */
   isRead?: true;
 }
 
 interface PatchedNode {
   readonly labels: Readonly<Record<string, string>>;
-  /** Null: not spoken of. */
+  /** Null if the patch does not set taints. */
   readonly taints: readonly Taint[] | null;
 }
 
-/** Flags of kube-apiserver that `up` has, by upstream's name and ours. */
+/** Maps kube-apiserver flags to the corresponding flags of `up`. */
 const apiServerTexts: Readonly<Record<string, string>> = {
   "enable-admission-plugins": "enableAdmissionPlugins",
   "disable-admission-plugins": "disableAdmissionPlugins",
@@ -45,9 +45,9 @@ const apiServerFiles: Readonly<Record<string, string>> = {
 export const noCounterpart = "has no counterpart here: remove it to create the cluster";
 
 /**
- * The parts of kubeadm's configuration that people patch in kind's: labels and taints of nodes, flags of the apiserver.
- * @param position isFirst: kubeadm's InitConfiguration is this node's, JoinConfiguration the others'; seen: the patches
- * that another node has read, so that one of the whole cluster is reported once
+ * Reads the supported parts of kind's kubeadm patches: node labels, taints and apiserver flags.
+ * @param position `isFirst` selects InitConfiguration rather than JoinConfiguration. `seen` holds the patches already
+ * read, so that a cluster-level patch is reported only once.
  */
 export function readKubeadmPatches(
   draft: Draft,
@@ -132,7 +132,7 @@ export function readKubeletFlag(draft: Draft, name: string, value: Tree): void {
   draft.note(value, gates.test(name) ? fewGates : `kubelets here have no flag ${name}`);
 }
 
-/** @param layers what files are named by, from the apiserver outwards */
+/** Translates one kube-apiserver flag. @param layers the mounts that resolve file paths, innermost first */
 export function readApiServerFlag(
   draft: Draft,
   name: string,
@@ -141,7 +141,7 @@ export function readApiServerFlag(
 ): void {
   const [text, file] = [apiServerTexts[name], apiServerFiles[name]];
   if (text !== undefined) draft.say(text, value);
-  else if (file !== undefined) sayFile(draft, file, value, layers);
+  else if (file !== undefined) setFileFlag(draft, file, value, layers);
   else if (gates.test(name)) {
     if (!refuseRestriction(draft, name, value)) draft.note(value, fewGates);
   } else if (/^(v|audit-log-.*)$/.test(name)) draft.note(value, "logs are written to the cluster's directory");
@@ -150,13 +150,15 @@ export function readApiServerFlag(
   }
 }
 
-/** A file by its name in the apiserver's pod: back through the pod's volumes, then the node's mounts. */
-function sayFile(draft: Draft, flag: string, tree: Tree, layers: readonly (readonly NodeMount[])[]): void {
+/**
+ * Sets a file flag, mapping its path in the apiserver pod to a host path through the pod's volumes and node's mounts.
+ */
+function setFileFlag(draft: Draft, flag: string, tree: Tree, layers: readonly (readonly NodeMount[])[]): void {
   let path = draft.text(tree);
   for (const mounts of layers) {
     const [directory, hostDirectory] = [
-      (each: NodeMount) => bare(each.containerPath),
-      (each: NodeMount) => bare(each.hostPath),
+      (each: NodeMount) => trimTrailingSlashes(each.containerPath),
+      (each: NodeMount) => trimTrailingSlashes(each.hostPath),
     ];
     const mount = mounts.find((each) => `${path}/`.startsWith(`${directory(each)}/`));
     if (mount === undefined) continue;
@@ -166,7 +168,7 @@ function sayFile(draft: Draft, flag: string, tree: Tree, layers: readonly (reado
   draft.say(flag, { kind: "scalar", text: path, line: tree.line, path: tree.path });
 }
 
-function bare(directory: string): string {
+function trimTrailingSlashes(directory: string): string {
   return directory.replace(/\/+$/, "");
 }
 
@@ -179,7 +181,7 @@ function readVolume(draft: Draft, tree: Tree): NodeMount {
   return { tree, hostPath, containerPath };
 }
 
-/** `{ name: value }` of v1beta3, `[{ name, value }]` of v1beta4. */
+/** Reads kubeadm's extraArgs, which are a mapping in v1beta3 and a list of `{ name, value }` in v1beta4. */
 function argumentsOf(draft: Draft, tree: Tree): (readonly [string, Tree])[] {
   if (tree.kind === "mapping") return [...tree.entries];
   return draft.items(tree).flatMap((item) => {

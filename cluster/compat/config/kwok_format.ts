@@ -5,7 +5,7 @@ import { ignored } from "./reading.ts";
 /** kwokctl's configuration: https://kwok.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha1. */
 export const kwokFormat = { apiVersion: "config.kwok.x-k8s.io/v1alpha1", kind: "KwokctlConfiguration" } as const;
 
-/** A control plane whose nodes are simulated; kwok itself passes over fields that it does not know. */
+/** Reads a kwokctl configuration as one control plane with simulated nodes. Like kwok, it tolerates unknown fields. */
 export function readKwok(draft: Draft, documents: readonly Tree[]): void {
   for (const document of documents) {
     const kind = draft.textOf(document, "kind");

@@ -20,7 +20,7 @@ export function labelsOf(draft: Draft, tree: Tree): Record<string, string> {
   return labels;
 }
 
-/** `a=b,c=d`, as kubelets are told. */
+/** Parses labels in the kubelet's `a=b,c=d` flag syntax. */
 export function labelsOfText(draft: Draft, tree: Tree): Record<string, string> {
   const pairs = draft.text(tree).split(",").map((pair) => pair.trim()).filter((pair) => pair !== "");
   return Object.fromEntries(pairs.map((pair) => {
@@ -29,7 +29,7 @@ export function labelsOfText(draft: Draft, tree: Tree): Record<string, string> {
   }));
 }
 
-/** `{ key, value, effect }`, or `key=value:effect`. */
+/** Parses a taint written as `{ key, value, effect }` or as `key=value:effect`. */
 export function taintOf(draft: Draft, tree: Tree): Taint | null {
   if (tree.kind === "scalar") return draft.value(tree, taintOfText) ?? null;
   const [found, texts] = [new Map<string, string>(), ["key", "value", "effect"]];
@@ -49,7 +49,7 @@ function taintOfText(text: string): Taint {
   return { key, effect, ...(value === undefined || value === "" ? {} : { value }) };
 }
 
-/** Where the API answers beside 127.0.0.1. */
+/** Reads the address that the API listens on in addition to 127.0.0.1. */
 export function readListen(draft: Draft, tree: Tree): void {
   const address = draft.text(tree);
   if (["", loopback, "localhost"].includes(address)) return;
@@ -60,8 +60,8 @@ export function readListen(draft: Draft, tree: Tree): void {
 export const loopback = "127.0.0.1";
 
 /**
- * `hostPort`, `listenAddress`, `protocol`, and the node's port by the format's own name.
- * @param node that the port is of; absent: any
+ * Reads a port mapping. `nodePortName` is the format's name for the node port field.
+ * @param node the node that the mapping targets, or undefined for any node
  */
 export function portMappingOf(draft: Draft, tree: Tree, nodePortName: string, node?: string): void {
   let mapping: Partial<PortMapping> = { listenAddress: loopback, ...(node === undefined ? {} : { node }) };

@@ -7,7 +7,7 @@ import { type Handler, ignored } from "./reading.ts";
 
 export const ownFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
 
-/** Our own format: every flag of `up` by its name, and the nodes, ports, images and manifests. */
+/** Reads Sauropod's own format: every flag of `up` by name, plus nodes, ports, images and manifests. */
 export function readOwn(draft: Draft, tree: Tree, fields: Flags): void {
   const flags = Object.keys(fields).map((name): [string, Handler] => [name, (each) => draft.say(name, each)]);
   draft.fields(tree, {
@@ -34,7 +34,7 @@ export function readOwn(draft: Draft, tree: Tree, fields: Flags): void {
   for (const name of counted) draft.refuse(tree, `nodes says how many there are: leave out ${name}`);
 }
 
-/** No image's name begins like a path or ends like an archive. */
+/** Tells an archive path from an image name by its prefix or file extension. */
 function isArchive(text: string): boolean {
   return /^\s*[.~$/]|\.(tar|tgz|tar\.\w+)\s*$/.test(text);
 }
@@ -51,6 +51,7 @@ function readNodes(draft: Draft, tree: Tree): void {
       taints: (each) => taints = draft.items(each).flatMap((taint) => taintOf(draft, taint) ?? []),
     });
     for (let i = 0; i < count; i++) draft.nodes.push({ isHollow, labels, taints });
-    if (draft.nodes.length > maxWorkers + maxHollowNodes) return; // The file is refused: further entries only cost memory.
+    // The file will be rejected, so stop allocating nodes.
+    if (draft.nodes.length > maxWorkers + maxHollowNodes) return;
   }
 }

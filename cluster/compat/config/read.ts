@@ -14,7 +14,7 @@ interface Format {
   readonly apiVersion: string;
   readonly kind: string;
   readonly read: (draft: Draft, documents: readonly [Tree, ...Tree[]], fields: Flags, directory: string) => void;
-  /** Documents of which a file may have several. */
+  /** Whether a file in this format may contain several documents. */
   readonly isMany?: true;
 }
 
@@ -32,12 +32,14 @@ const formats: readonly Format[] = [
   { ...kwokFormat, read: (draft, documents) => readKwok(draft, documents), isMany: true },
 ];
 
-/** Problems that are told at once. */
-const toldMax = 20;
+/** The maximum number of problems listed in one error. */
+const maxReportedProblems = 20;
 
 /**
- * Reads a cluster's configuration, ours, kind's, k3d's or kwok's.
- * @param fields the flags of `up` @param file its path, which paths of our own format are relative to @throws CliError with every problem and its line
+ * Reads a cluster configuration in Sauropod's, kind's, k3d's or kwok's format.
+ * @param fields the flags of `up`
+ * @param file the file's path, against which paths in Sauropod's format are resolved
+ * @throws CliError listing every problem with its line
  */
 export function readConfiguration(bytes: Uint8Array, file: string, fields: Flags): Configuration {
   const draft = new Draft(fields);
@@ -61,7 +63,7 @@ export function readConfiguration(bytes: Uint8Array, file: string, fields: Flags
   return draft.finish();
 }
 
-/** Counts that follow from lists of nodes have the limits of their flags. */
+/** Applies the limits of the count flags to the counts derived from node lists. */
 function checkNodeCounts(draft: Draft, tree: Tree): void {
   const hollow = draft.nodes.filter(({ isHollow }) => isHollow).length;
   const counts = [
@@ -72,11 +74,11 @@ function checkNodeCounts(draft: Draft, tree: Tree): void {
   for (const [what, count, max] of counts) if (count > max) draft.refuse(tree, `too many ${what}: the limit is ${max}`);
 }
 
-/** @param page that describes the format */
+/** Builds the error for an invalid file. @param page the documentation page that describes the format */
 export function refusalOf(file: string, reading: Reading, page: string): CliError {
   const problems = [...new Set(reading.problems)];
-  const more = problems.length > toldMax ? [`and ${problems.length - toldMax} more`] : [];
-  const lines = [...problems.slice(0, toldMax), ...more];
+  const more = problems.length > maxReportedProblems ? [`and ${problems.length - maxReportedProblems} more`] : [];
+  const lines = [...problems.slice(0, maxReportedProblems), ...more];
   return usageError(`Cannot use ${file}${lines.length === 1 ? ", " : ":\n   "}${lines.join("\n   ")}`, {
     hint: `${page} has the fields`,
   });

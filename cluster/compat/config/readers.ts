@@ -3,9 +3,9 @@ import { choiceOf } from "../../options/mod.ts";
 import type { Tree } from "./document.ts";
 import type { Reading } from "./reading.ts";
 
-/** Readers that are put together to describe a part of a file as data. */
+/** Combinators for describing the schema of a configuration file declaratively. */
 
-/** Undefined: it was refused, or says nothing. */
+/** Parses a subtree. Returns undefined if it is invalid or empty. */
 export type Reader<T> = (tree: Tree, reading: Reading) => T | undefined;
 type Readers<T> = { readonly [Name in keyof T]: Reader<T[Name]> };
 
@@ -40,12 +40,12 @@ export function fields<Required, Optional>(
     if (reading.problems.length > problems) return undefined;
     const missing = Object.keys(required).filter((name) => found.get(name) === undefined);
     if (missing.length > 0) return void reading.refuse(tree, `needs ${missing.join(" and ")}`);
-    // Each was made by the reader of its name.
+    // The cast is safe, because each value came from its field's reader.
     return Object.fromEntries([...found].filter(([, each]) => each !== undefined)) as Required & Partial<Optional>;
   };
 }
 
-/** @param convert throws ValueError for fields that do not go together */
+/** Maps a reader's result. @param convert may throw ValueError to reject a combination of fields */
 export function then<T, U>(read: Reader<T>, convert: (found: T) => U): Reader<U> {
   return (tree, reading) => {
     const found = read(tree, reading);

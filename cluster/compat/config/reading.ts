@@ -1,14 +1,14 @@
 import { nearest, truth, unwrapped, ValueError } from "../../../base/values/mod.ts";
 import type { Scalar, Tree } from "./document.ts";
 
-/** A handler reads one field of a mapping. */
+/** Reads one field of a mapping. */
 export type Handler = (tree: Tree) => void;
 export type Handlers = Readonly<Record<string, Handler>>;
 
-/** The handler of a field that is allowed, and is read elsewhere or not at all. */
+/** A no-op handler for a field that is allowed but is read elsewhere or unused. */
 export const ignored: Handler = () => {};
 
-/** Goes through a document and gathers what is wrong with it, all at once, and what has no meaning here. */
+/** Walks a document and collects all its errors, along with notes about ignored fields. */
 export class Reading {
   readonly problems: string[] = [];
   readonly notes: string[] = [];
@@ -21,7 +21,7 @@ export class Reading {
     this.notes.push(`line ${line}: ${path}: ${why}`);
   }
 
-  /** Hands each field to its handler. @param others for fields that have none; by default they are refused */
+  /** Calls each field's handler. @param others handles unknown fields, which are errors by default */
   fields(tree: Tree, handlers: Handlers, others?: Handler): void {
     if (tree.kind === "scalar" && tree.text === "") return;
     if (tree.kind !== "mapping") return this.refuse(tree, "must have fields, such as " + exampleOf(handlers));
@@ -36,24 +36,24 @@ export class Reading {
     }
   }
 
-  /** A handler for what has no meaning here. */
+  /** Returns a handler that ignores a field with a note. */
   noted(why: string): Handler {
     return (tree) => {
-      if (!isNothing(tree)) this.note(tree, why);
+      if (!isEmptyOrFalse(tree)) this.note(tree, why);
     };
   }
 
-  /** A handler for what would make another cluster than the one that is asked for. */
+  /** Returns a handler that rejects a field, because ignoring it would change the requested cluster. */
   refused(why: string): Handler {
     return (tree) => {
-      if (!isNothing(tree)) this.refuse(tree, why);
+      if (!isEmptyOrFalse(tree)) this.refuse(tree, why);
     };
   }
 
-  /** A handler for a field that may say one thing. */
+  /** Returns a handler that accepts values matching `wanted`, and passes any other value to `handler`. */
   only(wanted: RegExp, handler: Handler): Handler {
     return (tree) => {
-      if (!isNothing(tree) && !wanted.test(this.text(tree))) handler(tree);
+      if (!isEmptyOrFalse(tree) && !wanted.test(this.text(tree))) handler(tree);
     };
   }
 
@@ -63,7 +63,7 @@ export class Reading {
     return tree.kind === "scalar" && tree.text === "" ? [] : [tree];
   }
 
-  /** A value by its reader; undefined: it was refused, or nothing stands there. */
+  /** Parses a scalar with `read`. Returns undefined if it is invalid or empty. */
   value<T>(tree: Tree, read: (text: string) => T): T | undefined {
     const scalar = this.#scalar(tree);
     if (scalar === undefined || scalar.text === "") return undefined;
@@ -80,7 +80,7 @@ export class Reading {
     return this.value(tree, unwrapped) ?? "";
   }
 
-  /** The text of a mapping's field; "" if there is none. */
+  /** Returns the text of a mapping's field, or "" if the field is absent. */
   textOf(tree: Tree, name: string): string {
     const field = tree.kind === "mapping" ? tree.entries.get(name) : undefined;
     return field === undefined ? "" : this.text(field);
@@ -90,7 +90,7 @@ export class Reading {
     return this.value(tree, truth) ?? false;
   }
 
-  /** Names and texts, as labels are. */
+  /** Reads a string-to-string mapping, such as labels. */
   texts(tree: Tree): Record<string, string> {
     if (tree.kind === "mapping") {
       return Object.fromEntries([...tree.entries].map(([name, each]) => [name, this.text(each)]));
@@ -106,8 +106,8 @@ export class Reading {
   }
 }
 
-/** Absent in other words: empty, or switched off. */
-function isNothing(tree: Tree): boolean {
+/** Returns true for an empty or `false` value, which is treated as absent. */
+function isEmptyOrFalse(tree: Tree): boolean {
   if (tree.kind === "scalar") return tree.text === "" || tree.text === "false";
   return tree.kind === "listing" ? tree.items.length === 0 : tree.entries.size === 0;
 }

@@ -1,6 +1,6 @@
 /**
- * Settings of other programs' files that forbid or limit something, and that cannot be honoured. Ignoring one with a note
- * would give a cluster that allows more than its file does, so each is refused.
+ * Rejects restrictions in other tools' files that Sauropod cannot enforce. Ignoring one would create a cluster that is
+ * more permissive than the file specifies.
  */
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
@@ -11,10 +11,10 @@ const isOn = (text: string) => /^(true|1|yes|on|)$/i.test(text);
 const isOff = (text: string) => !isOn(text);
 const isLimit = (text: string) => Number(text) > 0;
 const hasAny = (text: string) => text !== "";
-/** Alpha and beta versions are off anyway. */
+/** Only stable versions matter, because alpha and beta APIs are disabled anyway. */
 const disablesStableApi = (text: string) => /(^|,)\s*([\w./-]*v\d+(\/\w+)?|api\/(all|ga))=false\b/i.test(text);
 
-/** Whether a value restricts. The keys are the names of flags, or else of fields, without their dashes and in lower case. */
+/** Predicates that tell whether a value is restrictive, keyed by lower-case flag or field name without dashes. */
 const restrictions: ReadonlyMap<string, (text: string) => boolean> = new Map([
   ["seccompdefault", isOn],
   ["podpidslimit", isLimit],
@@ -30,14 +30,14 @@ const restrictions: ReadonlyMap<string, (text: string) => boolean> = new Map([
   ["agentsmemory", hasAny],
 ]);
 
-/** @returns whether the setting was refused */
+/** Rejects the setting if it is an unenforceable restriction. @returns whether it was rejected */
 export function refuseRestriction(draft: Draft, name: string, value: Tree): boolean {
   if (!restrictions.get(name.replaceAll("-", "").toLowerCase())?.(flagText(draft, value))) return false;
   draft.refuse(value, `${name} cannot be enforced here: remove it to create the cluster without that restriction`);
   return true;
 }
 
-/** A list or a mapping is spelled as a flag would have it. */
+/** Formats a value in flag syntax, joining lists and mappings with commas. */
 function flagText(draft: Draft, tree: Tree): string {
   if (tree.kind === "scalar") return draft.text(tree);
   if (tree.kind === "listing") return tree.items.map((item) => flagText(draft, item)).join();

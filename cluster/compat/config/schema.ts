@@ -58,7 +58,7 @@ function object(properties: Readonly<Record<string, Schema>>, required: readonly
   return { type: "object", properties, additionalProperties: false, ...(required.length === 0 ? {} : { required }) };
 }
 
-/** JSON Schema (draft 7) of our own format, for editors. */
+/** Returns the JSON Schema (draft 7) of Sauropod's format, for editors. */
 export function schemaOf(fields: Flags): Schema {
   const flags = Object.entries(fields).map(([name, field]) => [name, schemaOfField(field)]);
   return {

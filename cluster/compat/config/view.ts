@@ -10,15 +10,15 @@ import {
 import { textType, valueTypes } from "../../options/mod.ts";
 import { ownFormat } from "./own_format.ts";
 
-/** A value in force, as the configuration writes it. */
+/** An effective value in configuration-file syntax, with its origin. */
 export interface ShownValue {
   readonly value: unknown;
   readonly from: string;
 }
 
 /**
- * Every value in force and where it comes from.
- * @param facts what a cluster that exists is now, where that may differ from what was asked for
+ * Returns every effective value with its origin.
+ * @param facts an existing cluster's current settings, which override the requested values
  */
 export function shownValues(
   fields: Flags,
@@ -37,9 +37,9 @@ export function shownValues(
   return shown;
 }
 
-/** A configuration of our own format whose comments say where each value comes from. */
+/** Renders a file in Sauropod's format, with a comment giving each value's origin. */
 export function viewOf(shown: Readonly<Record<string, ShownValue>>, extras: ClusterExtras = noExtras): string {
-  // The list of nodes says how many there are.
+  // An explicit node list replaces the count fields.
   const isCounted = (name: string) => extras.nodes.length > 0 && ["workers", "hollowNodes"].includes(name);
   const lines = Object.entries(shown).filter(([name]) => !isCounted(name)).map(([name, { value, from }]) => {
     const text = stringify({ [name]: value }, { collectionStyle: "flow", lineWidth: 0 }).trim().replace(
@@ -73,7 +73,7 @@ function extrasOf({ nodes, ports, images, manifests }: ClusterExtras): Record<st
   return Object.fromEntries(Object.entries(written).filter(([, list]) => list.length > 0));
 }
 
-/** Neighbours that are alike are one entry. */
+/** Merges consecutive identical nodes into one entry with a count. */
 function groupsOf(nodes: readonly NodeSettings[]): (NodeSettings & { readonly count: number })[] {
   const groups: (NodeSettings & { readonly count: number })[] = [];
   for (const node of nodes) {

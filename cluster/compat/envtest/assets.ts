@@ -4,19 +4,19 @@ import { buildFile, copyDirectory, holdEnvtestBundle, linkOrCopy, ownProgram } f
 import { usageError } from "../../system/mod.ts";
 import { engineFlags, type EnvtestMode, modeVariable } from "../../model/mod.ts";
 
-/** The second line of every script written here. A file without it is somebody else's, and is never replaced. */
+/** The second line of every generated script. A file without it is never overwritten. */
 const marker = "# Written by sauropod envtest.";
 const programs = ["etcd", "kube-apiserver", "kubectl"] as const;
 
 export interface AssetOptions {
   readonly mode: EnvtestMode;
-  /** Copy the program into the directory, which then outlives npm's cache and a checkout's bundle. */
+  /** Copies the program into the directory, so that it does not depend on npm's cache or a checkout's bundle. */
   readonly isSelfContained: boolean;
   /** A shell expression for the path of kubectl. */
   readonly kubectl: string;
 }
 
-/** A directory of stand-ins. Unless it is self-contained, it works until this is disposed of. */
+/** A directory of stand-in executables. Unless self-contained, it is usable only until this is disposed. */
 export interface Assets extends Disposable {
   readonly variables: Readonly<Record<string, string>>;
   /** Where the stand-ins report ignored flags and failed starts. */
@@ -41,7 +41,7 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
       shellWord,
     ).join(" ");
   }
-  // Suites change HOME, and Deno would lose its cache of packages and compiled code.
+  // Pin these variables, because suites change HOME and Deno would not find its cache.
   const cache = ["HOME", "XDG_CACHE_HOME", "DENO_DIR"].map((name) => {
     const value = Deno.env.get(name);
     return value === undefined ? `unset ${name}` : `export ${name}=${shellWord(value)}`;
@@ -49,13 +49,13 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
   const logFile = `${directory}/warnings.log`;
   for (const name of programs) {
     const lines = name === "kubectl" ? [`exec ${options.kubectl} "$@"`] : [
-      // envtest passes some flags only if the help names them, so it names none.
+      // The help lists no flags, because envtest passes some flags only if the help mentions them.
       `case "$1" in -h | --help | --version) echo "Sauropod's stand-in for ${name}"; exit 0 ;; esac`,
       ...cache,
       `DENO_NO_UPDATE_CHECK=1 exec ${commandOf(name)} "$PPID" "\${${modeVariable}:-${options.mode}}" ` +
       `${shellWord(logFile)} "$@"`,
     ];
-    // Renamed into place, since a suite may be running the old script.
+    // Write and rename, because a suite may be running the old script.
     const unfinished = `${directory}/.${name}.${Deno.pid}`;
     await Deno.writeTextFile(unfinished, ["#!/bin/sh", marker, ...lines, ""].join("\n"), { mode: 0o755 });
     await Deno.rename(unfinished, `${directory}/${name}`);
@@ -64,7 +64,8 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
     logFile,
     variables: {
       KUBEBUILDER_ASSETS: directory,
-      // Kubebuilder's Makefile overwrites KUBEBUILDER_ASSETS. These win over it, and the last makes setup-envtest keep it.
+      // Kubebuilder's Makefile overwrites KUBEBUILDER_ASSETS. TEST_ASSET_* take precedence over it, and ENVTEST_USE_ENV
+      // makes setup-envtest keep it.
       TEST_ASSET_ETCD: `${directory}/etcd`,
       TEST_ASSET_KUBE_APISERVER: `${directory}/kube-apiserver`,
       TEST_ASSET_KUBECTL: `${directory}/kubectl`,
@@ -91,7 +92,7 @@ async function copyProgram(source: string, parent: string): Promise<{ deno: stri
     try {
       await copyDirectory(source, unfinished);
       if (isCompiled()) await linkOrCopy(ownProgram.deno, `${unfinished}/deno`);
-      // Another command may have been faster.
+      // A concurrent command may have created the bundle first.
       await Deno.rename(unfinished, bundle).catch(() => Deno.stat(bundle));
     } finally {
       await Deno.remove(unfinished, { recursive: true }).catch(() => {});

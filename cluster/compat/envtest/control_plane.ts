@@ -16,16 +16,16 @@ export interface ControlPlaneOptions {
   readonly tls: TlsIdentity;
   readonly featureGates: readonly FeatureGate[];
   readonly clientOf: (user: string) => HttpClient;
-  /** Takes the simulated nodes' handler, which gets no socket. */
+  /** Receives the simulated kubelets' HTTP handler, which is called in-process. */
   readonly serveKubelet: (handler: HttpHandler) => void;
 }
 
 const simulatedNodes = 3;
 
-/** The controllers of a mode, and for `full` the scheduler and simulated nodes. */
+/** Starts the mode's controllers and, in `full` mode, the scheduler and simulated nodes. */
 export async function startControlPlane(options: ControlPlaneOptions, platform: Platform): Promise<Component> {
   const { mode, tls, featureGates } = options;
-  // Nothing fails over here, and slow timers survive a busy machine or a debugger.
+  // There is no failover here, and slow timers tolerate a busy machine or a debugger.
   const { leaderElection, node } = timersOf("upstream");
   const components: Component[] = [];
   const transports: { close(): void }[] = [];

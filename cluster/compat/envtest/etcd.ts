@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
 import { parseFlags } from "./flags.ts";
 
-/** The apiserver's stand-in asks here for the directory in which it is to keep its store. */
+/** The path at which the stand-in apiserver requests the data directory for its store. */
 export const directoryPath = "/sauropod/directory";
 
-/** The stand-in for etcd. It answers the health check and owns a data directory; the store is in the apiserver's process. */
+/** Runs the etcd stand-in, which serves health checks and owns a data directory. The store runs in the apiserver. */
 export function serveEtcd(args: readonly string[]): void {
   const flags = parseFlags(args);
   const [url = "http://localhost:2379"] = flags.get("listen-client-urls")?.at(-1)?.split(",") ?? [];
@@ -18,7 +18,7 @@ export function serveEtcd(args: readonly string[]): void {
   });
 }
 
-/** Without `--data-dir`, the data last as long as this process. */
+/** Creates the data directory. Without `--data-dir`, it is temporary and removed on exit. */
 function makeDataDirectory(given: string | undefined): string {
   if (given) {
     Deno.mkdirSync(given, { recursive: true, mode: 0o700 });

@@ -1,7 +1,6 @@
 import { type FeatureGate, featureGates } from "../../../api/feature_gates.ts";
 
-/** kube-apiserver's flags that the stand-in honours. */
-const honoured = [
+const supportedFlags = [
   "anonymous-auth",
   "audit-log-path",
   "audit-policy-file",
@@ -27,17 +26,17 @@ const honoured = [
   "token-auth-file",
 ] as const;
 
-/** Flags that a test cannot tell from what the stand-in does anyway. The public key follows from the signing key. */
-const harmless =
+/** Flags that make no observable difference in the stand-in. The public key is derived from the signing key. */
+const harmlessFlags =
   /^(advertise-address=.*|allow-privileged=true|(service-account-key-file|v|vmodule|profiling|etcd-[a-z-]+|audit-log-max[a-z]+)=.*)$/;
 
-/** Settings that forbid or protect something. A test of such a rule must not pass because the rule was ignored. */
-const restricting =
+/** Security restrictions that are rejected, so that a test cannot pass merely because one was ignored. */
+const restrictingFlags =
   /^((authorization-config|authorization-policy-file|authorization-webhook-config-file|admission-control-config-file|encryption-provider-config)=.+|allow-privileged=(false|f|0))$/i;
-/** A term of `--runtime-config` that switches a stable API off. Alpha and beta versions are off anyway. */
+/** Matches a `--runtime-config` term that disables a stable API. Alpha and beta APIs are disabled anyway. */
 const disabledApi = /^(([\w.-]+\/)?v\d+(\/\w+)?|api\/(all|ga))=false$/i;
 const authorizationModes = ["RBAC", "Node", "AlwaysAllow"];
-/** Upstream's plug-ins that refuse requests, are off by default, and do not exist here. */
+/** Upstream admission plugins that reject requests, are off by default, and are not implemented here. */
 const restrictingPlugins = [
   "AlwaysDeny",
   "AlwaysPullImages",
@@ -48,9 +47,9 @@ const restrictingPlugins = [
   "PodTolerationRestriction",
 ];
 
-export type FlagName = typeof honoured[number];
+export type FlagName = typeof supportedFlags[number];
 
-/** Each flag's values, in order. Takes `--flag=value`, `--flag value` and `--switch`. */
+/** Returns each flag's values in order. Accepts `--flag=value`, `--flag value` and `--switch`. */
 export function parseFlags(args: readonly string[]): Map<string, string[]> {
   const flags = new Map<string, string[]>();
   for (let at = 0; at < args.length; at++) {
@@ -64,14 +63,14 @@ export function parseFlags(args: readonly string[]): Map<string, string[]> {
 }
 
 export interface ApiServerFlags {
-  /** The last value, as for upstream's single-valued flags. */
+  /** Returns the last value, which wins for upstream's single-valued flags. */
   last(name: FlagName): string | undefined;
   /** All values, split at commas. */
   list(name: FlagName): string[];
   readonly featureGates: readonly FeatureGate[];
   /** One sentence for each setting that has no effect. */
   readonly warnings: readonly string[];
-  /** One sentence for each restriction that cannot be enforced. The apiserver does not start with any. */
+  /** One message for each restriction that cannot be enforced. Any entry prevents startup. */
   readonly refusals: readonly string[];
 }
 
@@ -81,7 +80,9 @@ export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
     (flags.get(name) ?? []).flatMap((value) => value.split(",")).map((each) => each.trim()).filter(Boolean);
   // Values are left out, since an unknown flag may hold a secret.
   const warnings = [...flags]
-    .filter(([name, values]) => !honoured.some((each) => each === name) && !harmless.test(`${name}=${values.at(-1)}`))
+    .filter(([name, values]) =>
+      !supportedFlags.some((each) => each === name) && !harmlessFlags.test(`${name}=${values.at(-1)}`)
+    )
     .map(([name]) => `--${name} is not supported and was ignored`);
   const gates = new Map(list("feature-gates").map((each) => [each.split("=")[0], /=(true|t|1)$/i.test(each)]));
   for (const name of gates.keys()) {
@@ -92,10 +93,10 @@ export function readApiServerFlags(args: readonly string[]): ApiServerFlags {
   }
   const modes = list("authorization-mode");
   const refusals = [
-    ...[...flags].flatMap(([name, values]) => restricting.test(`${name}=${values.at(-1)}`) ? [`--${name}`] : []),
+    ...[...flags].flatMap(([name, values]) => restrictingFlags.test(`${name}=${values.at(-1)}`) ? [`--${name}`] : []),
     ...list("runtime-config").filter((term) => disabledApi.test(term)).map((term) => `--runtime-config=${term}`),
     ...list("enable-admission-plugins").filter((name) => restrictingPlugins.includes(name)),
-    // RBAC would otherwise allow what these modes do not.
+    // Without RBAC in the list, the stand-in would allow requests that the listed modes deny.
     ...modes.length === 0 || modes.some((mode) => ["RBAC", "AlwaysAllow"].includes(mode))
       ? []
       : [`--authorization-mode=${modes}`],

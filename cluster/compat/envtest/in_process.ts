@@ -1,6 +1,9 @@
 import { type HttpClient, type HttpHandler, NetworkError, type PeerIdentity } from "../../../platform/mod.ts";
 
-/** A client that calls `handler` directly, as `peer`. envtest keeps its CA keys, so our components can have no certificate. */
+/**
+ * Returns a client that calls `handler` directly as `peer`. Components cannot get certificates, because envtest does
+ * not share its CA key.
+ */
 export function inProcessClient(handler: HttpHandler, peer: PeerIdentity): HttpClient {
   function refuseUpgrade(): never {
     throw new NetworkError("Connections inside the test server cannot be upgraded");

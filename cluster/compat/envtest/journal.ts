@@ -1,16 +1,16 @@
 /**
- * Keeps the stand-in apiserver's store in etcd's data directory, so that every acknowledged write survives a restart of
- * either program, by any signal. Nothing is synced: a test does not outlive its machine.
+ * Persists the stand-in apiserver's store in etcd's data directory, so that acknowledged writes survive a restart or
+ * kill of either process. There is no fsync, because tests need not survive a machine crash.
  *
- * The file is a sequence of records, each a 32-bit length and that many bytes. The first is a snapshot of the store;
- * the others are the commands since.
+ * The file is a sequence of records, each prefixed with a 32-bit length. The first is a snapshot of the store, and the
+ * rest are the commands applied since.
  */
 import { concatBytes } from "../../../base/bytes.ts";
 import { createLocalStore, type LocalStore, type LocalStoreDeps } from "../../../store/mod.ts";
 import { lockFile, writeAll } from "../../system/mod.ts";
 
 const lengthBytes = 4;
-/** A new snapshot replaces the commands once they take this much more room than the last one. */
+/** The journal is rewritten as a new snapshot once its commands exceed the last snapshot's size by this much. */
 const defaultSlackBytes = 64 * 1024 * 1024;
 /** The former apiserver may still be exiting. */
 const lockWaitMs = 5_000;
@@ -21,7 +21,7 @@ function frame(bytes: Uint8Array): Uint8Array {
   return concatBytes([new Uint8Array(length.buffer), bytes]);
 }
 
-/** A record that a kill has cut short was never acknowledged, and is dropped. */
+/** Splits the journal into records. A truncated last record was never acknowledged, so it is dropped. */
 function readRecords(bytes: Uint8Array): Uint8Array[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const records: Uint8Array[] = [];
@@ -58,7 +58,7 @@ export async function openJournaledStore(
     return Deno.openSync(path, { append: true });
   }
   function onCommand(command: Uint8Array): void {
-    // After a failed write the file may end in half a record, so nothing more is appended to it.
+    // A failed write may leave a partial record, so `file` stays null and the next write starts a new journal.
     const target = file ?? startAfresh();
     file = null;
     try {

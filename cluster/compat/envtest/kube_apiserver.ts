@@ -20,7 +20,7 @@ import { startTestServer } from "./server.ts";
 
 const etcdTimeoutMs = 15_000;
 
-/** The stand-in for kube-apiserver. @param warn is told each setting that has no effect */
+/** Starts the kube-apiserver stand-in. @param warn called for each ignored setting */
 export async function startKubeApiServer(
   args: readonly string[],
   { mode, warn }: { readonly mode: EnvtestMode; readonly warn: (message: string) => void },
@@ -51,14 +51,14 @@ export async function startKubeApiServer(
   }, platform);
   return {
     ready: server.ready,
-    // The process exits next, so nothing is drained: clients that still watch would only delay it.
+    // Connections are not drained, because the process is about to exit and open watches would delay it.
     async stop() {
       if (audit) await audit.log.close();
     },
   };
 }
 
-/** Undefined: there is no stand-in for etcd, and the store lives in memory alone. */
+/** Opens the store in the etcd stand-in's directory. Returns undefined, meaning in-memory, if that is unavailable. */
 async function openStore(
   etcdUrl: string | undefined,
   warn: (message: string) => void,
@@ -90,7 +90,7 @@ function readFile(flags: ApiServerFlags, name: FlagName, byDefault?: string): st
   }
 }
 
-/** Go also reads PKCS #1 and SEC 1 keys. */
+/** Converts a key to PKCS #8, because kube-apiserver also accepts PKCS #1 and SEC 1. */
 function pkcs8(pem: string): string {
   return String(createPrivateKey(pem).export({ type: "pkcs8", format: "pem" }));
 }

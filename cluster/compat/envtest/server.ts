@@ -18,13 +18,13 @@ import type { EnvtestMode } from "../../model/mod.ts";
 export interface TestServerOptions {
   readonly mode: EnvtestMode;
   readonly host: string;
-  /** 0: any free port. */
+  /** Zero picks a free port. */
   readonly port: number;
   /** The serving certificate; `ca` verifies clients. */
   readonly tls: TlsIdentity;
   readonly config: Pick<ServerConfig, "serviceAccount"> & Partial<ServerConfig>;
   readonly featureGates?: readonly FeatureGate[];
-  /** Absent: a new one in memory. */
+  /** Defaults to a new in-memory store. */
   readonly store?: LocalStore | undefined;
   /** The revision that a new store starts at. */
   readonly revision?: number;
@@ -38,11 +38,11 @@ export interface TestServer extends Component {
   readonly admin: HttpClient;
 }
 
-/** An apiserver with its store in memory and, depending on the mode, the rest of a control plane, all in this process. */
+/** Starts an in-process apiserver with an in-memory store, plus the other components that the mode needs. */
 export async function startTestServer(options: TestServerOptions, platform: Platform): Promise<TestServer> {
   const { mode, host, tls, featureGates = [], config } = options;
   const started = Promise.withResolvers<HttpHandler>();
-  // Requests wait instead of failing, so that a client that polls /healthz learns of readiness at once.
+  // Requests block until startup completes, so that a client polling /healthz sees readiness immediately.
   const listener = await platform.network.http.serve({
     address: tcpAddress(host, options.port),
     tls: { ...tls, clientCertificates: true, ...config.frontProxy && { proxyCa: config.frontProxy.ca } },

@@ -8,7 +8,7 @@ export interface StandIn {
   readonly mode: string;
   /** The program's own flags. */
   readonly args: readonly string[];
-  /** envtest discards what its programs print, so this writes to a log file as well. */
+  /** Writes to stderr and to the log file, because envtest discards its subprocesses' output. */
   report(message: string): void;
 }
 
@@ -28,7 +28,7 @@ export async function runStandIn(start: (standIn: StandIn) => Promise<Component 
     }
     console.error(`${program}: ${message}`);
   }
-  // An orphan gets another parent. Unlike PR_SET_PDEATHSIG this also works on macOS.
+  // Exit when reparented, which means that the parent died. Unlike PR_SET_PDEATHSIG, this works on macOS too.
   setInterval(() => String(Deno.ppid) === parent || Deno.exit(1), parentPollMs);
   let component: Component | void;
   for (const signal of ["SIGTERM", "SIGINT"] as const) {

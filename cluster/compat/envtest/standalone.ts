@@ -2,13 +2,13 @@ import { mergeContext } from "../../../client/mod.ts";
 import { createAuthority, createSigningKey } from "../../host/authority/mod.ts";
 import type { TestServerOptions } from "./server.ts";
 
-/** The keys of a test server that nobody else has made keys for. */
+/** The generated keys of a standalone test server. */
 export interface TestKeys extends Pick<TestServerOptions, "tls" | "config"> {
-  /** A self-contained kubeconfig of the user, as JSON. */
+  /** Returns a self-contained kubeconfig for the user, as JSON. */
   kubeconfig(url: string): string;
 }
 
-/** @param user the name of the one client, who is an administrator */
+/** Generates a CA and keys. @param user the name in the administrator's client certificate */
 export async function createTestKeys(user: string): Promise<TestKeys> {
   const ca = await createAuthority("sauropod-envtest");
   const [serving, client, signing] = await Promise.all([
@@ -21,7 +21,7 @@ export async function createTestKeys(user: string): Promise<TestKeys> {
     tls: { ...serving, ca: ca.cert },
     config: {
       serviceAccount: { privateKeyPem: signing.privateKey, publicKeyPem: signing.publicKey, issuer },
-      // As envtest starts kube-apiserver: pods are admitted although no controller makes ServiceAccounts.
+      // envtest disables this plugin too, because no controller creates ServiceAccounts.
       admissionPlugins: { disable: ["ServiceAccount"] },
     },
     kubeconfig: (server) => JSON.stringify(mergeContext(null, { name: "envtest", server, ca: ca.cert, ...client })),

@@ -14,7 +14,7 @@ export class EnvtestDriver implements AsyncDisposable {
   readonly #stack = new AsyncDisposableStack();
   #serverCa = "";
 
-  /** Resolves to an administrator's client. */
+  /** Writes the keys and certificates, and returns an administrator's client. */
   async writeKeys(): Promise<RestClient> {
     const [serverCa, clientCa] = [await createAuthority("server"), await createAuthority("client")];
     const serving = await serverCa.issue({ commonName: "localhost", names: ["127.0.0.1"], usage: "server" });
@@ -62,7 +62,7 @@ export class EnvtestDriver implements AsyncDisposable {
   }
 
   async #start(program: string, health: string, args: string[]): Promise<Deno.ChildProcess> {
-    // Suites change HOME.
+    // Override HOME, as real suites do.
     const child = new Deno.Command(program, {
       args,
       env: { HOME: this.#directory },

@@ -1,4 +1,4 @@
-/** `kind export logs`: the components' logs, and for each node its kubelet's and its pods', laid out as kind does. */
+/** Implements `kind export logs`: copies the component, kubelet and pod logs into kind's directory layout. */
 import { loadArchives } from "../../../platform/deno/mod.ts";
 import { DiskError } from "../../../platform/mod.ts";
 import { dataDirectory, layout } from "../../directory/mod.ts";
@@ -17,15 +17,15 @@ export async function exportLogs(spec: ClusterSpec, target: string): Promise<voi
   }
 }
 
-/** Regular files only: a pod that mounts /var/log may have put links to the host's files there. */
+/** Copies only regular files, because a pod that mounts /var/log may have planted symlinks to host files. */
 async function copyFiles(from: string, to: string): Promise<void> {
   await Deno.mkdir(to, { recursive: true });
   if ((await Deno.lstat(from).catch(() => null))?.isDirectory !== true) return;
-  // These are loaded here, because every other kind command starts sooner without them.
+  // Imported lazily, to keep the other kind commands fast to start.
   const { textOfTar } = await import("../../../containers/mod.ts");
   const { contentOf, walk } = await import("../../operations/backup/mod.ts");
   const tree = (await loadArchives()).openTree(from);
-  // A pod's logs go with the pod, which may be just now.
+  // A pod's logs may be deleted during the walk, so it is retried, skipping the files already copied.
   const done = new Set<string>();
   try {
     for (let isComplete = false, tries = 0; !isComplete; tries++) {

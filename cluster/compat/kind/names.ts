@@ -1,4 +1,4 @@
-/** kind's names for clusters and nodes, and which of this home's clusters are kind's. */
+/** Maps kind's cluster and node names to Sauropod's, and finds the clusters created by `kind`. */
 import { createHash } from "node:crypto";
 import { controlPlaneRole } from "../config/mod.ts";
 import type { ClusterSpec, NodeSettings } from "../../model/mod.ts";
@@ -7,7 +7,7 @@ import { clusterNames, dataDirectory, isClusterName, layout, readSpec } from "..
 
 export type KindCluster = ClusterSpec & { readonly kindName: string };
 
-/** `NAME-control-plane2` is a label's value, which has 63 characters at most. */
+/** Node names such as `NAME-control-plane2` must fit in a label value of 63 characters. */
 const maxNameLength = 48;
 
 /** @throws CliError */
@@ -18,14 +18,14 @@ export function checkKindName(name: string): string {
   );
 }
 
-/** The name that the other verbs know it by: `kind-NAME`, with a hash where that is too long or has dots. */
+/** Returns the Sauropod cluster name: `kind-NAME`, or a hashed form if that is too long or contains dots. */
 export function ownNameOf(kindName: string): string {
   if (isClusterName(`kind-${kindName}`)) return `kind-${kindName}`;
   const hash = createHash("sha256").update(kindName).digest("hex").slice(0, 8);
   return `kind-${kindName.replaceAll(/[^a-z0-9]/g, "-").slice(0, 26)}-${hash}`;
 }
 
-/** `NAME-control-plane`, `NAME-worker`, `NAME-worker2` */
+/** Returns kind's node names, such as `NAME-control-plane`, `NAME-worker` and `NAME-worker2`. */
 export function nodeNamesOf(kindName: string, nodes: readonly NodeSettings[]): string[] {
   const counts = new Map<string, number>();
   return nodes.filter(({ isHollow }) => !isHollow).map(({ labels }) => {
@@ -52,7 +52,7 @@ export async function requireKindCluster(kindName: string): Promise<KindCluster>
   return cluster;
 }
 
-/** Whether a deletion of this cluster of kind's was interrupted. */
+/** Returns true if a deletion of this kind cluster was interrupted. */
 export async function isHalfDeleted(kindName: string): Promise<boolean> {
   const path = `${dataDirectory(ownNameOf(kindName))}/${layout.removedSpec}`;
   return fieldsOf(await readTextIfPresent(path)).kindName === kindName;

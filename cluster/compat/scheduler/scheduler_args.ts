@@ -14,7 +14,7 @@ import {
   value,
 } from "../config/mod.ts";
 
-/** `pluginConfig` of a KubeSchedulerConfiguration's profile, described as data. */
+/** Declarative readers for the `pluginConfig` of a KubeSchedulerConfiguration profile. */
 
 const int32Max = 2 ** 31 - 1;
 const typed = { apiVersion: said, kind: said };
@@ -92,7 +92,7 @@ const argsByPlugin: Readonly<Record<string, Reader<PluginArgs>>> = {
 
 const anyTree: Reader<Tree> = (tree) => tree;
 
-/** An entry with a name that is none of ours, and `args.module`, brings a plugin of the user's. */
+/** Reads `pluginConfig`. An entry with `args.module` defines a user plugin, which needs a unique name. */
 export function readPluginConfig(
   tree: Tree,
   reading: Reading,

@@ -3,7 +3,7 @@ import type { ExtenderSettings } from "../../../scheduler/mod.ts";
 import { duration } from "../../options/mod.ts";
 import { between, fields, list, type Reader, said, text, then, value } from "../config/mod.ts";
 
-/** `extenders` of a KubeSchedulerConfiguration. */
+/** Reads the `extenders` of a KubeSchedulerConfiguration. */
 
 const url = value((given) => {
   if (!/^https?:$/.test(URL.parse(given)?.protocol ?? "")) {
@@ -20,7 +20,7 @@ const pem = then(text, (given) => {
   }
 });
 
-const notHere: Reader<never> = (tree, reading) =>
+const unsupportedTlsField: Reader<never> = (tree, reading) =>
   void reading.refused("of tlsConfig there are caData, certData and keyData")(tree);
 
 const tlsConfig = then(
@@ -28,11 +28,11 @@ const tlsConfig = then(
     caData: pem,
     certData: pem,
     keyData: pem,
-    caFile: notHere,
-    certFile: notHere,
-    keyFile: notHere,
-    insecure: notHere,
-    serverName: notHere,
+    caFile: unsupportedTlsField,
+    certFile: unsupportedTlsField,
+    keyFile: unsupportedTlsField,
+    insecure: unsupportedTlsField,
+    serverName: unsupportedTlsField,
   }),
   ({ caData: ca, certData: cert, keyData: key }) => ({ ...ca && { ca }, ...cert && key && { cert, key } }),
 );

@@ -10,18 +10,18 @@ import { DocumentError, type Handler, readDocuments, type Reading, type Tree } f
 import { readPluginConfig } from "./scheduler_args.ts";
 import { readExtenders } from "./scheduler_extenders.ts";
 
-/** kube-scheduler's own file: `kubescheduler.config.k8s.io/v1`. */
+/** Reads kube-scheduler's configuration format, `kubescheduler.config.k8s.io/v1`. */
 
-/** Upstream's that are no plugins here, and why. */
-const elsewhere = new Map([
+/** Upstream plugins that have no counterpart plugin here, with the reason for each. */
+const omittedPlugins = new Map([
   ["PrioritySort", "it is always on"],
   ["DefaultBinder", "it is always on"],
   ["NodeDeclaredFeatures", "all nodes here have the same features"],
 ]);
-/** A node's total is an int32. */
+/** Keeps a node's total score within an int32. */
 const weightMax = 1_000_000;
 
-/** @param reading gathers what is wrong, and what has no meaning here */
+/** Parses a KubeSchedulerConfiguration. @param reading collects errors and notes about ignored fields */
 export function readSchedulerFormat(text: string, reading: Reading): ProfileSettings[] {
   const profiles: ProfileSettings[] = [];
   const own = reading.noted("the cluster sets this itself");
@@ -90,7 +90,7 @@ type Known = readonly { readonly name: string; readonly points: readonly Extensi
 /** The `enabled` and `disabled` lists of one extension point. */
 interface PluginSet {
   readonly disabled: Map<string, number>;
-  /** With their weights: 1 where none is given, as upstream. */
+  /** Maps plugin names to weights, which default to 1 as upstream. */
   readonly enabled: Map<string, number>;
 }
 
@@ -110,7 +110,7 @@ function readPlugins(tree: Tree, known: Known, reading: Reading): Pick<ProfileSe
       ) => [point, follows]),
     ),
   });
-  // A point says more than multiPoint, and enabled more than disabled.
+  // A specific extension point overrides multiPoint, and `enabled` overrides `disabled`.
   const verdict = (name: string, set: PluginSet | undefined) =>
     set?.enabled.has(name) ? "on" : set?.disabled.has(name) || set?.disabled.has("*") ? "off" : undefined;
   const offAt = (point: ExtensionPoint) =>
@@ -125,7 +125,7 @@ function readPlugins(tree: Tree, known: Known, reading: Reading): Pick<ProfileSe
   };
 }
 
-/** @param point null: all */
+/** Reads the plugin set of one extension point, or of multiPoint if `point` is null. */
 function readSet(tree: Tree, point: ExtensionPoint | null, known: Known, reading: Reading): PluginSet {
   const set: PluginSet = { enabled: new Map(), disabled: new Map() };
   const into = (list: keyof PluginSet): Handler => (items) => {
@@ -136,7 +136,7 @@ function readSet(tree: Tree, point: ExtensionPoint | null, known: Known, reading
         weight: (each) => weight = reading.value(each, (text) => numberBetween(text, 0, weightMax)) || 1,
       });
       const plugin = known.find((each) => each.name === name);
-      if (elsewhere.has(name)) reading.note(item, `${name}: ${elsewhere.get(name)}`);
+      if (omittedPlugins.has(name)) reading.note(item, `${name}: ${omittedPlugins.get(name)}`);
       else if (plugin === undefined && !(name === "*" && list === "disabled")) {
         const near = nearest(name, known.map((each) => each.name));
         reading.refuse(item, `there is no plugin "${name}"${near === null ? "" : `; did you mean ${near}?`}`);

@@ -7,7 +7,7 @@ import { balancerUrl, type ClusterSpec, isWorkerOnly } from "../../model/mod.ts"
 
 const responseMs = 10_000;
 
-/** The administrator's client, through the balancer: what kubectl would see. */
+/** Returns an administrator's client that goes through the balancer, as kubectl does. */
 export function adminClient(spec: ClusterSpec, platform: Platform): RestClient {
   return createRestClient(adminTransport(spec, platform), { encoding: "json", userAgent: "sauropod-cluster" });
 }
@@ -21,11 +21,11 @@ export function adminTransport(spec: ClusterSpec, platform: Platform): Transport
 }
 
 export function adminTls(spec: ClusterSpec): TlsIdentity {
-  // A worker is nobody's administrator: it sees what its node may.
+  // A worker has no admin certificate, so it uses its node's identity.
   return identityOf(spec, isWorkerOnly(spec) ? spec.joined?.node ?? "" : "admin");
 }
 
-/** A certificate of the cluster's `pki/`, with its key and its CA certificate. */
+/** Reads a certificate, its key and the CA certificate from the cluster's `pki/`. */
 export function identityOf({ name }: ClusterSpec, who: string, authority = "ca"): TlsIdentity {
   const read = (file: string) => Deno.readTextFileSync(`${dataDirectory(name)}/${layout.pki}/${file}`);
   return { ca: read(`${authority}.crt`), cert: read(`${who}.crt`), key: read(`${who}.key`) };

@@ -1,7 +1,7 @@
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 
-/** The platform of a short-lived program: it logs nothing below errors. */
+/** Returns the platform for short-lived commands, which logs only errors. */
 export function toolPlatform(): Platform {
   return createDenoPlatform({ component: "cluster", logLevel: "error" });
 }

@@ -12,10 +12,10 @@ import {
   type WorkerRuntime,
 } from "../../model/mod.ts";
 
-/** All that the CLI and the kubelets know of an add-on. Its code is loaded only when its objects are asked for. */
+/** An add-on's metadata for the CLI and kubelets. Its code is loaded only when `objects` is called. */
 export interface AddOnDefinition {
   readonly summary: string;
-  /** `up` enables it unasked wherever it can work. */
+  /** Whether `up` enables it by default where it can run. */
   readonly isUsual: boolean;
   /**
    * The add-on's pods run `cluster/entry/NAME.ts` as the image `sauropod.dev/NAME`. It is absent for an add-on without
@@ -24,21 +24,21 @@ export interface AddOnDefinition {
   readonly program?: {
     readonly runtimes: readonly WorkerRuntime[];
     readonly v8Flags: string;
-    /** It keeps files in a volume. */
+    /** Whether the program writes to a volume and so needs `--allow-write`. */
     readonly writes?: boolean;
     /** Advice for users of other runtimes. */
     readonly hint?: string;
   };
   /** The step that the user must take after enabling or disabling the add-on in a running cluster. */
   readonly afterChange?: string;
-  /** In the order in which they are made. */
+  /** Returns the add-on's objects in creation order. */
   objects(spec: ClusterSpec, certificateFor: CertificateFor): Promise<readonly Manifest[]>;
 }
 
-/** The certificate that a Secret of kube-system holds, or a new one for that host. */
+/** Returns the certificate stored in a kube-system Secret, or a new one for `host`. */
 export type CertificateFor = (wanted: { readonly secret: string; readonly host: string }) => Promise<KeyPair>;
 
-/** For claims that name no class. While all workers share a disk, a volume need not wait for its pod's node. */
+/** The default StorageClass. It binds immediately, because all workers of one machine share a disk. */
 export const defaultClass: StorageClass = {
   metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
   provisioner: localProvisioner,
@@ -56,15 +56,14 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     isUsual: true,
     program: {
       runtimes: withPodNetwork,
-      // It holds names, not objects to compute with: collected early it stays small.
+      // DNS needs little heap, and collecting early keeps the process small.
       v8Flags: "--max-old-space-size=128,--optimize-for-size",
       hint: "with other runtimes, pods find Services through environment variables such as WEB_SERVICE_HOST",
     },
     afterChange: "kubelets read the DNS setting when they start: stop and start the cluster",
     async objects(spec) {
       const { dnsObjects } = await import("../../../addons/dns/mod.ts");
-      // Two, so that one may end.
-      // A federation is several clusters on one machine, and its redundancy lies between them.
+      // Two replicas tolerate a failure. A one-worker federation member relies on the other clusters instead.
       const replicas = spec.federation !== undefined && spec.workers === 1 ? 1 : 2;
       return dnsObjects({ clusterIP: dnsServiceAddress(spec), replicas, byTcp: isRootless(spec) });
     },

@@ -22,7 +22,7 @@ export const addOnPrograms: readonly Program[] = addOns.flatMap((name) => {
     repository: `sauropod.dev/${name}`,
     module: ownProgram.file(`cluster/entry/${name}.ts`),
     bundle: ownBundle === null ? undefined : `${ownBundle}/${name}.bundle.js`,
-    // With Deno's own datagrams UDP costs half as much.
+    // `--unstable-net` enables Deno's native datagram sockets, which halve the cost of UDP.
     flags: ["--unstable-net", `--v8-flags=--expose-gc,${program.v8Flags}`, ...program.writes ? ["--allow-write"] : []],
     sources: ["addons", "api", "base", "client", "cluster/entry", "platform"].map(ownProgram.file),
   }];
@@ -43,7 +43,7 @@ export function canRun(name: AddOn, { runtime, workers, storeOnly = false }: Wor
   return program === undefined || (program.runtimes.includes(runtime) && workers > 0 && !storeOnly);
 }
 
-/** @param asked the words before its name in the error @throws {CliError} */
+/** Checks that the add-on can run in this cluster. @param asked the error message's prefix @throws {CliError} */
 export function requireRunnable(name: AddOn, cluster: Workers, asked: string): void {
   const { program } = addOnList[name];
   if (program === undefined || canRun(name, cluster)) return;
@@ -54,11 +54,11 @@ export function requireRunnable(name: AddOn, cluster: Workers, asked: string): v
 
 interface AddOnRequest extends Omit<Workers, "runtime"> {
   readonly hollowNodes: number;
-  /** Absent: the default add-ons. */
+  /** If omitted, the default add-ons are enabled. */
   readonly addOns?: readonly AddOn[] | undefined;
 }
 
-/** @throws {CliError} when pods of that runtime could not use what was asked for */
+/** Returns the add-ons to enable. @throws {CliError} if a requested one cannot run with this runtime */
 export function chooseAddOns(request: AddOnRequest, runtime: WorkerRuntime): readonly AddOn[] {
   const { addOns: wanted, storeOnly = false, workers, hollowNodes } = request;
   const cluster = { runtime, workers, storeOnly };
@@ -67,19 +67,19 @@ export function chooseAddOns(request: AddOnRequest, runtime: WorkerRuntime): rea
   return wanted ?? addOns.filter((name) => hasPods && addOnList[name].isUsual && canRun(name, cluster));
 }
 
-/** Makes what is missing, and changes nothing that is there. Their pods start when they can: nobody waits. */
+/** Creates the add-ons' missing objects. It does not update existing ones or wait for pods. */
 export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promise<void> {
   for (const name of spec.addOns ?? []) {
     for (const manifest of await objectsOf(name, spec, client)) await createIfMissing(manifest, client);
   }
 }
 
-/** Holds the default StorageClass while that is replaced. */
+/** The ConfigMap that backs up the default StorageClass while it is being replaced. */
 const savedClass = { namespace: "kube-system", name: "sauropod-default-class" };
 
 /**
- * Makes the default StorageClass wait for a claim's first pod, so that volumes spread over the machines as pods do. The
- * mode is immutable, so the class is replaced. It is saved first, and the next call finishes an interrupted one.
+ * Switches the default StorageClass to WaitForFirstConsumer, so that volumes follow their pods across machines. The
+ * field is immutable, so the class is saved and recreated. The next call finishes an interrupted one.
  */
 export async function delayVolumeBinding(client: RestClient): Promise<void> {
   const name = defaultClass.metadata?.name ?? "";
@@ -97,8 +97,8 @@ export async function delayVolumeBinding(client: RestClient): Promise<void> {
   await client.delete(configMaps, savedClass.name, savedClass.namespace);
 }
 
-/** A kind that was only just defined is not served at once. */
-const newKind = { tries: 200, pauseMs: 50 };
+/** The retry policy for a kind whose CRD was just created and is not served yet. */
+const newKindRetry = { tries: 200, pauseMs: 50 };
 
 export async function createIfMissing([info, object]: Manifest, client: RestClient): Promise<void> {
   const { name = "", namespace } = object.metadata ?? {};
@@ -106,10 +106,10 @@ export async function createIfMissing([info, object]: Manifest, client: RestClie
     try {
       return void await client.create(info, object);
     } catch (error) {
-      // A Service that is there is refused for its address before its name is looked at.
+      // Creating an existing Service fails on its cluster IP rather than with AlreadyExists, so check with a GET.
       if (isAlreadyExists(error) || await client.get(info, name, namespace).catch(() => null)) return;
-      if (!isNotFound(error) || tries === newKind.tries) throw error;
-      await new Promise((resolve) => setTimeout(resolve, newKind.pauseMs));
+      if (!isNotFound(error) || tries === newKindRetry.tries) throw error;
+      await new Promise((resolve) => setTimeout(resolve, newKindRetry.pauseMs));
     }
   }
 }

@@ -3,16 +3,16 @@ import { isCompiled } from "../../../platform/program/mod.ts";
 import { downloadMs, failedError, outputWithin } from "../../system/mod.ts";
 import { ownProgram } from "../../directory/mod.ts";
 
-/** A Deno project of its own: Deno downloads all that a lock file names, and `up` has no use for an editor. */
+/** The page is a separate Deno project, so that `up` does not download its dependencies, such as the editor. */
 export const pageDirectory = "addons/dashboard/page";
 
-/** Where the npm package has the page, bundled and gzipped when it was packed. */
+/** The npm package's directory of prebuilt, gzipped page files. */
 export const builtPageDirectory = "addons/dashboard/built";
 
 const entries = ["main.tsx", "census_worker.ts"];
 const styles = ["theme", "layout", "controls", "map"];
 
-/** Bundles the dashboard's page. That is quick enough to need no cache but Deno's own, of npm packages. */
+/** Bundles the dashboard's page. This is fast enough that the output is not cached. */
 export async function buildPage(): Promise<PageFiles> {
   if (isCompiled()) return await readBuiltPage();
   const source = ownProgram.file(pageDirectory);

@@ -27,18 +27,18 @@ import type { ApiServerOptions } from "../../model/mod.ts";
  * afterwards.
  */
 export interface ApiServerRequest {
-  /** A fresh AES-GCM key for Secrets. */
+  /** Encrypts Secrets with a newly generated AES-GCM key. */
   readonly encryptSecrets?: boolean;
   /** An EncryptionConfiguration. */
   readonly encryptionConfigFile?: string;
   /** A Policy of audit.k8s.io/v1. */
   readonly auditPolicyFile?: string;
-  /** An AuthenticationConfiguration; the flags say one issuer the classic way. */
+  /** The path of an AuthenticationConfiguration. Alternatively, `oidc` configures a single issuer. */
   readonly authenticationConfigFile?: string;
   readonly oidc?: Omit<OidcFlags, "ca"> & { readonly caFile?: string };
-  /** `token,user,uid,"group,group"` a line. */
+  /** The path of a file with one `token,user,uid,"group,group"` entry per line. */
   readonly tokenAuthFile?: string;
-  /** A kubeconfig whose first cluster answers TokenReviews. */
+  /** The path of a kubeconfig whose first cluster serves TokenReviews. */
   readonly tokenWebhookFile?: string;
   /** Names of admission plug-ins. */
   readonly enableAdmissionPlugins?: readonly string[];
@@ -48,7 +48,7 @@ export interface ApiServerRequest {
 
 export interface ReadOptions {
   readonly options: ApiServerOptions;
-  /** Name in `config/` and text. */
+  /** The file contents, keyed by their name in `config/`. */
   readonly files: ReadonlyMap<string, string>;
 }
 
@@ -129,7 +129,7 @@ function admissionPlugins(
   return { enable, disable };
 }
 
-/** The text of `path`, if `check` takes it. */
+/** Reads the YAML file at `path`, validates it with `check` and returns its text. */
 async function readChecked(path: string, check: (value: unknown) => unknown): Promise<string> {
   const text = asYaml(await readUserFile(path));
   checked(path, () => {
@@ -140,7 +140,7 @@ async function readChecked(path: string, check: (value: unknown) => unknown): Pr
   return text;
 }
 
-/** As it was written, or as it was before it was pasted where only that can be read. */
+/** Returns the text unchanged if it parses as YAML, and otherwise with copy-and-paste damage repaired. */
 function asYaml(text: string): string {
   const unpasted = unpastedYaml(text);
   if (unpasted === text) return text;

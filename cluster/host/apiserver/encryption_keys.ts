@@ -5,7 +5,7 @@ import { type EncryptionRule, parseEncryptionConfiguration } from "../../../apis
 
 export interface Key {
   readonly name: string;
-  /** 32 bytes in base64, which suits every provider. */
+  /** 32 bytes in base64, a length that every provider accepts. */
   readonly secret: string;
 }
 
@@ -15,33 +15,33 @@ export function rulesOf(text: string): EncryptionRule[] {
   return parseEncryptionConfiguration(parseYaml(text).value);
 }
 
-/** Adds a key that only reads, to every rule that encrypts. */
+/** Adds a decryption-only key to every rule that encrypts. */
 export function withReadKey(text: string, key: Key): string {
-  return changed(text, (keys) => keys.push({ ...key }));
+  return editKeys(text, (keys) => keys.push({ ...key }));
 }
 
-/** Makes a key the one that writes. */
+/** Moves the named key to the front, so that it is used for encryption. */
 export function withWriteKey(text: string, name: string): string {
-  return changed(text, (keys) => keys.sort((a, b) => Number(b.name === name) - Number(a.name === name)));
+  return editKeys(text, (keys) => keys.sort((a, b) => Number(b.name === name) - Number(a.name === name)));
 }
 
-/** Leaves every rule that encrypts with the key that writes, and with `identity` if it has that. */
+/** Removes all keys and providers except the current encryption key and `identity`. */
 export function withoutOldKeys(text: string): string {
-  return changed(text, (keys, providers) => {
+  return editKeys(text, (keys, providers) => {
     keys.length = 1;
     providers.push(...providers.splice(1).filter((provider) => "identity" in provider));
   });
 }
 
-/** Whether `next` can read all that `present` writes. */
+/** Returns true if the `next` configuration can decrypt everything that `present` encrypts. */
 export function readsWrites(next: string, present: string): boolean {
   const known = new Set(rulesOf(next).flatMap(({ providers }) => providers.map((each) => JSON.stringify(each))));
   return rulesOf(present).every(({ providers: [writer] }) => known.has(JSON.stringify(writer)));
 }
 
-function changed(text: string, change: (keys: Key[], providers: Provider[]) => void): string {
+function editKeys(text: string, change: (keys: Key[], providers: Provider[]) => void): string {
   rulesOf(text);
-  // The parser above has checked the shape. The copy separates what YAML's aliases share.
+  // `rulesOf` has validated the shape. The deep copy unshares nodes that YAML aliases refer to.
   const document: { resources: { providers: Provider[] }[] } = JSON.parse(JSON.stringify(parseYaml(text).value));
   for (const { providers } of document.resources) {
     const keys = Object.values(providers[0] ?? {})[0]?.keys;

@@ -36,7 +36,7 @@ async function exportKey(key: CryptoKey): Promise<string> {
 
 function serialNumber(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
-  bytes[0] = (bytes[0] as number) & 0x7f; // RFC 5280 4.1.2.2: positive
+  bytes[0] = (bytes[0] as number) & 0x7f; // RFC 5280 4.1.2.2 requires a positive serial number.
   return bytes.toHex();
 }
 
@@ -83,15 +83,16 @@ function authority(cert: string, keyPem: string, caCert: x509.X509Certificate, c
   };
 }
 
-/** An authority made earlier, from its PEM files. */
+/** Loads an existing CA from its PEM certificate and key. */
 export async function loadAuthority({ cert, key }: KeyPair): Promise<CertificateAuthority> {
   return authority(cert, key, new x509.X509Certificate(cert), await importKey(key));
 }
 
 /**
- * The certificate once more, valid for as long from `now` on as it was in the beginning: for the same key, whoever it
- * names. It also holds since it first did, for those whose clocks are behind.
- * @param by who signed it, itself for an authority @param now milliseconds since 1970
+ * Reissues a certificate with the same key and subject, valid for a full lifetime from `now`. It keeps the earlier
+ * `notBefore`, so that clients with slow clocks accept it.
+ * @param by the issuer, which for a CA is the certificate itself
+ * @param now milliseconds since 1970
  */
 export async function renewCertificate(cert: string, by: KeyPair, now: number): Promise<string> {
   const old = new x509.X509Certificate(cert);
@@ -115,7 +116,7 @@ export function importKey(pem: string): Promise<CryptoKey> {
   return crypto.subtle.importKey("pkcs8", der, algorithm, true, ["sign"]);
 }
 
-/** A new self-signed certificate authority (ECDSA P-256). */
+/** Creates a self-signed certificate authority (ECDSA P-256). */
 export async function createAuthority(commonName: string): Promise<CertificateAuthority> {
   const { pair, pem: keyPem } = await newKey();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
@@ -137,7 +138,7 @@ export async function createAuthority(commonName: string): Promise<CertificateAu
   return authority(certificate.toString("pem") + "\n", keyPem, certificate, pair.privateKey);
 }
 
-/** The key pair that signs ServiceAccount tokens (ES256): PKCS#8 and SPKI, PEM. */
+/** Creates the ES256 key pair that signs ServiceAccount tokens, as PKCS#8 and SPKI PEM. */
 export async function createSigningKey(): Promise<{ privateKey: string; publicKey: string }> {
   const { pair, pem: privateKey } = await newKey();
   return { privateKey, publicKey: await exportKey(pair.publicKey) };
