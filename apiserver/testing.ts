@@ -20,7 +20,7 @@ import type { ServerConfig } from "./config.ts";
 
 export { settle, testRandom, VirtualTime };
 
-/** For tests of this package only: a server over an in-memory store on a virtual clock, and short ways to talk to it. */
+/** An apiserver for this package's tests, with an in-memory store, a virtual clock and request helpers. */
 export interface TestServer extends AsyncDisposable {
   readonly server: ApiServer;
   readonly store: LocalStore;
@@ -31,14 +31,14 @@ export interface TestServer extends AsyncDisposable {
   patch(path: string, body: unknown, options?: CallOptions): Promise<Answer>;
   delete(path: string, body?: unknown, options?: CallOptions): Promise<Answer>;
   raw(method: string, path: string, options?: CallOptions): Promise<Response>;
-  /** With a body that comes as the test lets it. */
+  /** Sends a request with a streamed body that the test controls. */
   rawBody(method: string, path: string, body: ReadableStream<Uint8Array>, options?: CallOptions): Promise<Response>;
   watch(path: string, options?: CallOptions): Promise<TestWatch>;
 }
 
 export interface CallOptions {
   readonly as?: PeerIdentity | null;
-  /** As a client of the front proxy's authority. */
+  /** A client identity signed by the front proxy CA. */
   readonly proxy?: PeerIdentity;
   readonly headers?: Readonly<Record<string, string>> | readonly [string, string][];
   readonly body?: Uint8Array | string;
@@ -87,7 +87,7 @@ export async function start(options: StartOptions = {}): Promise<TestServer> {
     allowLoopbackEndpoints: true,
     advertise: { address: "127.0.0.9", port: 6443 },
     ...options.config,
-    // A watch's next change does not wait for the clock to be moved.
+    // Flush watch events immediately, so that tests need not advance the clock.
     timers: { watchFlushMs: 0, ...options.config?.timers },
   }, {
     store,
@@ -172,7 +172,7 @@ async function answerOf(response: Response): Promise<Answer> {
   try {
     body = JSON.parse(text);
   } catch {
-    // Not JSON: the text itself.
+    // The body is not JSON, so keep it as text.
   }
   return { code: response.status, headers: response.headers, body };
 }
@@ -188,7 +188,7 @@ export class TestWatch {
     this.#reader = response.body?.getReader();
   }
 
-  /** The next event; null at the end. */
+  /** Returns the next event, or null when the watch has ended. */
   async next(): Promise<Loose> {
     for (;;) {
       const end = this.#text.indexOf("\n");
@@ -203,7 +203,7 @@ export class TestWatch {
     }
   }
 
-  /** `TYPE name` of the next `count` events. */
+  /** Returns the next `count` events, each formatted as `TYPE name`. */
   async names(count: number): Promise<string[]> {
     const names: string[] = [];
     for (let i = 0; i < count; i++) {
@@ -218,7 +218,7 @@ export class TestWatch {
   }
 }
 
-/** Asks again until the answer is as wanted: what the server does by itself takes turns of the event loop, not time. */
+/** Polls `ask` until `wanted` holds, yielding to the event loop without advancing the virtual clock. */
 export async function until(ask: () => Promise<Answer>, wanted: (answer: Answer) => boolean): Promise<Answer> {
   let answer = await ask();
   for (let turn = 0; turn < 500 && !wanted(answer); turn++) {
@@ -267,7 +267,7 @@ async function makeKeys() {
   };
 }
 
-/** Puts an object into the store without defaults, admission or validation, as a laxer release may have done. */
+/** Writes an object directly to the store, to simulate one that an older, laxer release stored. */
 export async function storeUnchecked(store: Store, key: string, object: object): Promise<void> {
   const value = utf8(JSON.stringify(object));
   await store.txn({ compare: [], success: [{ kind: "put", key: utf8(key), value }], failure: [] });

@@ -8,7 +8,7 @@ import type { Strategy } from "./registry/strategy.ts";
 
 type Needs = Parameters<typeof modify>[0] & { readonly log: Log; strategy(info: typeof secrets): Strategy };
 
-/** Labels a token's Secret with the day, once a day. Never rejects: the token holds also while the store takes no writes. */
+/** Sets a token Secret's last-used label once a day. Never rejects, so a read-only store does not block logins. */
 export async function noteTokenUse(registry: Needs, { metadata }: Readonly<KubeObject>, now: number): Promise<void> {
   const { namespace = "", name = "", uid, labels } = metadata ?? {};
   const today = dayOf(now);

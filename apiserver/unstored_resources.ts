@@ -1,6 +1,6 @@
 import { defineResource, isReview, type ResourceInfo } from "../api/resources.ts";
 
-/** The older path of `pods/binding`. */
+/** The legacy top-level equivalent of `pods/binding`. */
 export const bindings: ResourceInfo = defineResource("", "v1", "Binding", "bindings");
 
 export const componentStatuses: ResourceInfo = defineResource("", "v1", "ComponentStatus", "componentstatuses", {
@@ -8,7 +8,7 @@ export const componentStatuses: ResourceInfo = defineResource("", "v1", "Compone
   shortNames: ["cs"],
 });
 
-/** Whether POST is all that the resource takes. */
+/** Returns whether the resource supports only POST. */
 export function isCreateOnly(info: ResourceInfo): boolean {
   return info === bindings || isReview(info);
 }

@@ -7,7 +7,7 @@ import { limits } from "./limits.ts";
 import type { PostHttps, Timers } from "../platform/mod.ts";
 import { serviceAddress, type ServiceLookup } from "./service_address.ts";
 
-/** Where a webhook is: what admission's and conversion's client configurations have in common. */
+/** The client config fields common to admission and conversion webhooks. */
 export interface WebhookTarget {
   readonly url?: string;
   readonly service?: {
@@ -16,25 +16,25 @@ export interface WebhookTarget {
     readonly port?: number;
     readonly path?: string;
   };
-  /** PEM in base64: the only roots that are trusted. */
+  /** The base64-encoded PEM roots. If set, no other roots are trusted. */
   readonly caBundle?: string;
 }
 
 /** The dependencies for calling a webhook. */
 export interface WebhookCaller extends ServiceLookup {
-  /** Absent: calling one fails. */
+  /** If undefined, webhook calls fail. */
   readonly postHttps: PostHttps | undefined;
   readonly timers: Timers;
 }
 
-/** There was no answer, or none that can be read; the message says why as Go's client says it. */
+/** A webhook gave no valid response. The message follows the format of Go's HTTP client. */
 export class UnreachableError extends Error {
   override readonly name = "UnreachableError";
 }
 
 /**
- * POSTs a review and parses what comes back. A Service is dialled at one of its endpoints, by the name that its
- * certificate must show. @throws UnreachableError
+ * POSTs a review to a webhook and parses the JSON response. A Service is dialed at one of its endpoints, with the
+ * Service's DNS name as TLS server name. @throws UnreachableError
  */
 export async function askWebhook(
   caller: WebhookCaller,
@@ -71,7 +71,7 @@ export async function askWebhook(
   }
 }
 
-/** As Go's client joins it: envtest writes `https://host//path`, which a Go server would answer with a redirect. */
+/** Collapses repeated slashes like Go's client. envtest writes `https://host//path`, which would be redirected. */
 function withCleanPath(url: string): string {
   return url.replace(
     /^(https?:\/\/[^/?]*)(\/[^?]*)/,

@@ -3,7 +3,7 @@ import type { ServerConfig } from "./config.ts";
 import type { RemoteRequest } from "./request_info.ts";
 import { respondJson } from "./respond.ts";
 
-/** Why a pod is on its node, or on none. The answer names nodes, so it takes a right of its own: `pods/why` of our group. */
+/** Serves a pod's scheduling explanation. It reveals node names, so it needs its own permission, `pods/why`. */
 export async function handleWhy({ askWhy }: ServerConfig, request: RemoteRequest): Promise<Response> {
   if (request.verb !== "get") throw methodNotAllowed(request, request.verb);
   if (askWhy === undefined) throw serviceUnavailable("this apiserver reaches no scheduler");

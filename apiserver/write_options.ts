@@ -1,4 +1,4 @@
-/** The query of a create, update or patch. */
+/** Parses the query options of create, update and patch requests. */
 import type { FieldValidation } from "../api/codec/mod.ts";
 import {
   type FieldError,
@@ -22,13 +22,13 @@ const optionsKinds: Readonly<Record<string, string>> = { PUT: "UpdateOptions", P
 
 export interface WriteOptions {
   readonly dryRun: boolean;
-  /** The query's fieldManager, or what stands before the slash of the User-Agent. */
+  /** The fieldManager parameter, or else the User-Agent up to its first slash. */
   readonly manager: string;
   readonly fieldValidation: FieldValidation;
   readonly force: boolean;
 }
 
-/** @throws ApiError 422 with all that is wrong */
+/** @throws ApiError 422 listing every invalid option */
 export function writeOptions({ request, url: { searchParams: query } }: Exchange): WriteOptions {
   const manager = query.get("fieldManager") ?? "";
   const dryRun = query.getAll("dryRun");
@@ -74,7 +74,7 @@ function managerProblems(name: string): FieldError[] {
   });
 }
 
-/** `force` is for apply alone, and apply must say who applies. */
+/** Checks that an apply has a `fieldManager` and that other patches do not set `force`. */
 function patchProblems(contentType: string, query: URLSearchParams): FieldError[] {
   if (isApply(contentType)) {
     return query.get("fieldManager") ? [] : [required("fieldManager", "is required for apply patch")];

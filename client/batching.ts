@@ -81,7 +81,7 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
         return void await Promise.all(batch.map(direct));
       }
       const body = await wholeBody(response);
-      // One that may not be in a batch, such as a write to an extension API server: none was carried out.
+      // The batch had an unbatchable request (e.g. for an extension apiserver) and nothing ran. Send each alone.
       if (response.status === 400) return void await Promise.all(batch.map(direct));
       if (!response.ok) return refuseAll(batch, response, body);
       answers = decodeBatchAnswers(body);
@@ -89,7 +89,7 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
         throw new BatchError(`${answers.length} answers to ${batch.length} requests`);
       }
     } catch (error) {
-      // The same for each: sent or not, nobody knows more of one request than of the whole.
+      // Every request in the batch has the same outcome, so reject all with the same error.
       const failure = error instanceof BatchError ? new TransportError("unknown", error.message) : error;
       for (const { reject } of batch) reject(failure);
       return;
@@ -97,7 +97,7 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
     for (const [i, each] of batch.entries()) {
       const answer = answers[i];
       if (answer === undefined) continue;
-      // The transport knows how to wait and ask again.
+      // Resend a throttled request directly, so that the inner transport handles Retry-After.
       if (answer.retryAfter !== "") void direct(each);
       else each.resolve(responseOf(answer));
     }
@@ -116,7 +116,7 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
   };
 }
 
-/** Takes the requests that fit into one batch, oldest first. */
+/** Dequeues as many requests as fit into one batch, oldest first. */
 function takeBatch(waiting: Waiting[]): Waiting[] {
   let bytes = 0;
   let count = 0;

@@ -40,18 +40,18 @@ export function splitKey(key: string): { namespace?: string; name: string } {
 
 interface Index<T> {
   readonly indexer: Indexers<T>[string];
-  /** Objects by value and key. */
+  /** Maps each index value to its objects by key. */
   readonly buckets: Map<string, Map<string, Readonly<T>>>;
 }
 
-/** Objects by key, with named indexes kept in step. Invariant: an index holds a key exactly under its object's values. */
+/** A map of objects by key with named secondary indexes, which are updated on every change. */
 export class ObjectCache<T extends KubeObject> {
   readonly #objects = new Map<string, Readonly<T>>();
   readonly #indexes = new Map<string, Index<T>>();
 
   readonly #onError: (object: Readonly<T>, error: unknown) => void;
 
-  /** @param onError told of an indexer that throws; its index then leaves that object out */
+  /** @param onError called when an indexer throws; the object is then omitted from that index */
   constructor(indexers: Indexers<T>, onError: (object: Readonly<T>, error: unknown) => void = () => {}) {
     this.#onError = onError;
     for (const [name, indexer] of Object.entries(indexers)) this.#indexes.set(name, { indexer, buckets: new Map() });
@@ -82,9 +82,9 @@ export class ObjectCache<T extends KubeObject> {
     this.#objects.set(key, object);
     for (const { indexer, buckets } of this.#indexes.values()) {
       const values = valuesOf(indexer, object, this.#onError);
-      // Most changes leave an object where it is, and a Map from which much is deleted keeps being rebuilt.
+      // Remove only changed index values, because frequent deletes make a Map rehash repeatedly.
       for (const [i, value] of (old === undefined ? [] : valuesOf(indexer, old)).entries()) {
-        if (value !== values[i]) leave(buckets, value, key);
+        if (value !== values[i]) removeFromBucket(buckets, value, key);
       }
       for (const value of values) {
         const bucket = buckets.get(value);
@@ -98,7 +98,7 @@ export class ObjectCache<T extends KubeObject> {
     const old = this.#objects.get(key);
     if (old === undefined) return undefined;
     for (const { indexer, buckets } of this.#indexes.values()) {
-      for (const value of valuesOf(indexer, old)) leave(buckets, value, key);
+      for (const value of valuesOf(indexer, old)) removeFromBucket(buckets, value, key);
     }
     this.#objects.delete(key);
     return old;
@@ -118,7 +118,7 @@ function valuesOf<T>(
   }
 }
 
-function leave<T>(buckets: Index<T>["buckets"], value: string, key: string): void {
+function removeFromBucket<T>(buckets: Index<T>["buckets"], value: string, key: string): void {
   const bucket = buckets.get(value);
   bucket?.delete(key);
   if (bucket?.size === 0) buckets.delete(value);

@@ -4,7 +4,7 @@ import type { Clock, Log, PeerIdentity } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 import type { RestClient } from "./types.ts";
 
-/** The attributes of a request, as a SubjectAccessReview names them. */
+/** The request attributes of a SubjectAccessReview. */
 export type AccessAttributes = Pick<
   NonNullable<SubjectAccessReview["spec"]>,
   "nonResourceAttributes" | "resourceAttributes"
@@ -14,9 +14,12 @@ export type Access =
   | { readonly allowed: true }
   | { readonly allowed: false; readonly status: 401 | 403 | 429 | 500; readonly message: string };
 
-/** Lets a component that serves people leave to the API server who they are and what they may. */
+/** Delegates authentication and authorization of a component's HTTP requests to the API server. */
 export interface DelegatedAuth {
-  /** @param peer the verified certificate @param what as text, for the refusal: `get path "/metrics"` */
+  /**
+   * @param caller the request and its verified client certificate, if any
+   * @param what describes the action in a denial, e.g. `get path "/metrics"`
+   */
   check(
     caller: { readonly request: Request; readonly peer: PeerIdentity | null },
     attributes: AccessAttributes,
@@ -25,7 +28,7 @@ export interface DelegatedAuth {
 }
 
 export interface DelegatedAuthOptions {
-  /** Whether whoever shows nothing is `system:anonymous`, whom a role may allow; else they are refused (401). */
+  /** Whether requests without credentials are authorized as `system:anonymous` instead of getting 401. */
   readonly anonymous: boolean;
 }
 
@@ -57,11 +60,11 @@ export function createDelegatedAuth(
   deps: { readonly client: RestClient; readonly clock: Clock; readonly log: Log },
 ): DelegatedAuth {
   const { client, clock, log } = deps;
-  const users = new ShortMemory<User | null>(clock);
-  const decisions = new ShortMemory<boolean>(clock);
-  let asking = 0;
+  const users = new ExpiringCache<User | null>(clock);
+  const decisions = new ExpiringCache<boolean>(clock);
+  let reviewsInFlight = 0;
 
-  async function whoHas(token: string): Promise<User | null> {
+  async function authenticateToken(token: string): Promise<User | null> {
     const known = users.get(token);
     if (known !== undefined) return known;
     const review = await client.create<TokenReview>(tokenReviews, { spec: { token } });
@@ -70,11 +73,11 @@ export function createDelegatedAuth(
     return user;
   }
 
-  async function mayThey(user: User, attributes: AccessAttributes): Promise<boolean> {
+  async function isAuthorized(user: User, attributes: AccessAttributes): Promise<boolean> {
     const key = JSON.stringify([user, attributes]);
     const known = decisions.get(key);
     if (known !== undefined) return known;
-    // Empty fields are left out, as Go's types do.
+    // Omit empty fields, as Go's types do.
     const { groups, ...who } = user;
     const spec = { ...who, ...(groups.length > 0 ? { groups: [...groups] } : {}), ...attributes };
     const review = await client.create<SubjectAccessReview>(subjectAccessReviews, { spec });
@@ -86,24 +89,26 @@ export function createDelegatedAuth(
   async function identify(request: Request, peer: PeerIdentity | null): Promise<User | null> {
     if (peer !== null) return { user: peer.commonName, groups: [...peer.organizations, "system:authenticated"] };
     const token = /^Bearer\s+(\S+)$/i.exec(request.headers.get("authorization") ?? "")?.[1];
-    if (token !== undefined) return await whoHas(token);
+    if (token !== undefined) return await authenticateToken(token);
     return options.anonymous ? { user: "system:anonymous", groups: ["system:unauthenticated"] } : null;
   }
 
   return {
     async check({ request, peer }, attributes, what) {
-      if (asking >= limits.maxAccessReviews) return { allowed: false, status: 429, message: "Too many requests" };
-      asking++;
+      if (reviewsInFlight >= limits.maxAccessReviews) {
+        return { allowed: false, status: 429, message: "Too many requests" };
+      }
+      reviewsInFlight++;
       try {
         const user = await identify(request, peer);
         if (user === null) return { allowed: false, status: 401, message: "Unauthorized" };
-        if (await mayThey(user, attributes)) return { allowed: true };
+        if (await isAuthorized(user, attributes)) return { allowed: true };
         return { allowed: false, status: 403, message: `forbidden: User "${user.user}" cannot ${what}` };
       } catch (error) {
         log.warn("TokenReview or SubjectAccessReview failed", { error: String(error) });
         return { allowed: false, status: 500, message: "Internal Server Error" };
       } finally {
-        asking--;
+        reviewsInFlight--;
       }
     },
   };
@@ -118,10 +123,10 @@ function userOf({ user }: ReviewStatus): User {
   };
 }
 
-/** The newest answers, each for a while. */
-class ShortMemory<T> {
+/** A size-bounded cache of review results that expire after `limits.accessAnswerMs`. */
+class ExpiringCache<T> {
   readonly #clock: Clock;
-  /** In the order in which they were learnt. */
+  /** The entries in insertion order, oldest first. */
   readonly #known = new Map<string, { readonly value: T; readonly until: number }>();
 
   constructor(clock: Clock) {

@@ -1,6 +1,6 @@
 import { NetworkError } from "../platform/mod.ts";
 
-/** An apiserver answered with a failure; carries the Status of the answer. */
+/** ApiError carries the Status of a failed API response. */
 export { ApiError, errorFromBody } from "../api/status.ts";
 
 /**

@@ -34,13 +34,13 @@ export interface EventObject extends KubeObject {
 }
 
 export interface EventRecorder {
-  /** Queues an Event about `object`; never waits, never throws. Beyond the bounds it is dropped and counted. */
+  /** Queues an Event about `object` without blocking or throwing. Events over the limits are dropped. */
   event(object: ObjectReference, type: "Normal" | "Warning", reason: string, message: string): void;
-  /** Events dropped: queue full, or too many about one object. */
+  /** The number of Events dropped by the queue limit, the rate limit or a failed write. */
   readonly dropped: number;
-  /** Resolves when all that is queued was written or dropped. */
+  /** Resolves when all queued Events have been written or dropped. */
   flush(): Promise<void>;
-  /** Drops what is queued; nothing is recorded afterwards. */
+  /** Discards the queued Events and stops recording. */
   stop(): void;
 }
 
@@ -50,14 +50,11 @@ export interface EventRecorderDeps {
   readonly timers: Timers;
   readonly random: Pick<Random, "next" | "int">;
   readonly log: Log;
-  /** Only repetitions of a message are limited, as with the API events.k8s.io. */
+  /** Applies the rate limit per distinct message, as events.k8s.io does. */
   readonly limitsByMessage?: boolean;
-  /**
-   * Events that follow a write within this time wait for its end, and then share a request and a sync of the store's log.
-   * The first after a quiet time leaves at once. Default 0.
-   */
+  /** Batches the Events that follow a write within this time. The first after idling is not delayed. Default 0. */
   readonly gatherMs?: number;
-  /** How many Events may wait to be written, for a component that makes more in a burst than others do. */
+  /** Overrides the queue limit, for a component that emits large bursts of Events. */
   readonly queuedEventsMax?: number;
 }
 
@@ -125,9 +122,9 @@ class Recorder implements EventRecorder {
   readonly #source: { readonly component: string; readonly host?: string };
   readonly #deps: EventRecorderDeps;
   readonly #queue = new Deque<Pending>();
-  readonly #series: Recent<Series>;
-  readonly #similar: Recent<{ readonly messages: Set<string>; since: number }>;
-  readonly #tokens: Recent<{ tokens: number; at: number }>;
+  readonly #series: BoundedMap<Series>;
+  readonly #similar: BoundedMap<{ readonly messages: Set<string>; since: number }>;
+  readonly #tokens: BoundedMap<{ tokens: number; at: number }>;
   readonly #stop = new AbortController();
   readonly #queuedMax: number;
   #idle: Promise<void> = Promise.resolve();
@@ -143,9 +140,9 @@ class Recorder implements EventRecorder {
     seriesMax: number,
   ) {
     this.#queuedMax = deps.queuedEventsMax ?? Math.min(seriesMax, limits.maxQueuedEvents);
-    this.#series = new Recent(seriesMax);
-    this.#similar = new Recent(seriesMax);
-    this.#tokens = new Recent(seriesMax);
+    this.#series = new BoundedMap(seriesMax);
+    this.#similar = new BoundedMap(seriesMax);
+    this.#tokens = new BoundedMap(seriesMax);
     this.#source = source;
     this.#deps = deps;
   }
@@ -203,7 +200,7 @@ class Recorder implements EventRecorder {
     }
   }
 
-  /** Ends early when a round is full, and at `flush()` and `stop()`. */
+  /** Waits for `waitMs`, or until a batch is full or `flush()` or `stop()` is called. */
   #pause(waitMs: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = this.#deps.timers.schedule(waitMs, resolve);
@@ -214,7 +211,7 @@ class Recorder implements EventRecorder {
     });
   }
 
-  /** The next Events, of one object each: those of the same object keep their order, and count up one series. */
+  /** Dequeues a batch with at most one Event per object, which preserves each object's order and counts. */
   #takeRound(): Pending[] {
     const round: Pending[] = [];
     const objects = new Set<string>();
@@ -228,7 +225,7 @@ class Recorder implements EventRecorder {
     return round;
   }
 
-  /** A token bucket per object and `subject`, so that a flood of warnings does not hide the success that ends it. */
+  /** Applies a token bucket per object and `subject`, so that a flood of warnings cannot hide a later success. */
   #admit(object: ObjectReference, subject: string): boolean {
     const now = this.#deps.clock.monotonic();
     const key = `${identify(object)} ${subject}`;
@@ -249,7 +246,7 @@ class Recorder implements EventRecorder {
       try {
         return await this.#writeOnce(key, pending);
       } catch (error) {
-        // A refusal stands (the namespace terminates, say); only what may pass later is tried again.
+        // Do not retry permanent errors (4xx other than 429), such as a terminating namespace.
         const final = error instanceof ApiError && error.code !== 429 && error.code < 500;
         if (final || tries >= limits.maxEventTries) {
           this.#dropped++;
@@ -261,7 +258,7 @@ class Recorder implements EventRecorder {
     }
   }
 
-  /** The series' key. Many messages for one reason become one series whose message says so. */
+  /** Returns the Event's series key. Too many distinct messages for one reason merge into a combined series. */
   #combine(group: string, pending: Pending): string {
     const now = this.#deps.clock.monotonic();
     let similar = this.#similar.get(group);
@@ -291,7 +288,7 @@ class Recorder implements EventRecorder {
         series.count++;
         return;
       } catch (error) {
-        // The Event has expired meanwhile: begin a new one.
+        // If the Event has expired, start a new series.
         if (!isNotFound(error)) throw error;
         this.#series.delete(key);
       }
@@ -317,15 +314,15 @@ class Recorder implements EventRecorder {
     try {
       await client.create<EventObject>(events, event);
     } catch (error) {
-      // An earlier try whose answer was lost did arrive.
+      // AlreadyExists means that an earlier attempt succeeded but its response was lost.
       if (!isAlreadyExists(error)) throw error;
     }
     this.#series.set(key, { name, namespace, count: 1 });
   }
 }
 
-/** A map that forgets what was least recently used beyond `bound` entries. */
-class Recent<V> {
+/** A map that evicts the least recently written entry when it exceeds `bound` entries. */
+class BoundedMap<V> {
   readonly #entries = new Map<string, V>();
   readonly #bound: number;
   constructor(bound: number) {

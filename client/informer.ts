@@ -52,16 +52,16 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   readonly #deps: InformerDeps;
   readonly #cache: ObjectCache<T>;
   readonly #handlers: InformerHandlers<T>[] = [];
-  /** Made once, because each race leaves a listener on the signal. */
+  /** Cached, because each new race would add a listener to the stop signal. */
   #syncedOrStopped: Promise<void> | undefined;
   readonly #stop = new AbortController();
   readonly #resolveSynced: () => void;
-  /** Made at the first failure. */
+  /** Created lazily on the first failure. */
   #recorder: EventRecorder | undefined;
   #started = false;
   #hasSynced = false;
   #resourceVersion = "";
-  /** The next attempt begins with a list. */
+  /** Whether the next attempt must start with a full list. */
   #listNext = true;
   #watchList: boolean;
   #failures = 0;
@@ -69,7 +69,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   /** Changes since `#countedSince`, for `busyGatherMs`. */
   #changes = 0;
   #countedSince = -Infinity;
-  /** Ends the watch under way, so that it is opened again. */
+  /** Aborted to make the current watch reconnect. */
   #reopen = new AbortController();
   readonly #waiting = new Set<{ readonly version: string; readonly resolve: () => void }>();
 
@@ -131,7 +131,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   pace(gatherMs: number): void {
     if (gatherMs === this.#gatherMs) return;
     this.#gatherMs = gatherMs;
-    // Before the first state is there, the watch that brings it must not be cut short: the next one has the new pace.
+    // Do not interrupt the initial sync. The next watch will use the new delay.
     if (this.#hasSynced) this.#reopen.abort();
   }
 
@@ -172,7 +172,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     };
   }
 
-  /** Every change up to `version` is in the cache; who waits for it goes on after the handlers. */
+  /** Records that the cache is current up to `version`. Waiters resume after the handlers have run. */
   #reached(version: string | undefined): void {
     if (version === undefined) return;
     this.#resourceVersion = version;
@@ -205,15 +205,15 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     }
   }
 
-  /** Notes what the failure asks for; returns milliseconds to wait. */
+  /** Chooses how to recover from a list or watch failure, and returns the retry delay in milliseconds. */
   #afterFailure(error: unknown): number {
     this.#failures++;
     if (isExpired(error)) {
       this.#listNext = true;
-      // The first time at once: an expired revision is an ordinary event, a second one right after it is not.
+      // Relist immediately after the first 410, which is routine, but back off if it repeats.
       if (this.#failures === 1) return 0;
     } else if (this.#watchList && this.#listNext && error instanceof ApiError && error.code < 429) {
-      // The server does not know sendInitialEvents: list instead, from now on.
+      // The server does not support sendInitialEvents, so fall back to listing.
       this.#watchList = false;
       return 0;
     }
@@ -222,16 +222,16 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   }
 
   async #list(): Promise<void> {
-    // No resourceVersion: a consistent read. "0" would allow an apiserver that lags to take us back in time.
+    // Omit resourceVersion for a consistent read. With "0", a lagging apiserver could return older state.
     const list = await this.#client.list<T>(this.#info, this.#selection());
     if (this.#stop.signal.aborted) return;
     this.#replace(list.items, list.metadata.resourceVersion ?? "");
   }
 
-  /** Returns when the server ended the watch in order, or true for one to be opened again; throws on every other end. */
+  /** Runs one watch. Returns true if it was interrupted locally and false if the server ended it cleanly. */
   async #watch(): Promise<boolean> {
     if (this.#reopen.signal.aborted) this.#reopen = new AbortController();
-    // Stopped meanwhile: the new one must not outlive that.
+    // If the informer has stopped, abort the new controller too.
     if (this.#stop.signal.aborted) this.#reopen.abort();
     const { signal } = this.#reopen;
     const initial = this.#listNext ? new Map<string, T>() : null;
@@ -280,7 +280,10 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     for (const each of notify) this.#notify(each);
   }
 
-  /** Changes the pace once a second at most, and between the two rates not at all: each change opens the watch again. */
+  /**
+   * Adapts the batching delay to the event rate, at most once a second and with hysteresis, since each change reopens
+   * the watch.
+   */
   #followRate(): void {
     const { gatherMs = 0, busyGatherMs } = this.#options;
     if (busyGatherMs === undefined) return;
@@ -294,7 +297,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     else if (perSecond < limits.busyChangesPerSecond / 2) this.pace(gatherMs);
   }
 
-  /** Takes a full state: all of the cache is brought up to date first, then handlers hear of the differences. */
+  /** Replaces the cache contents with a full list, and only then notifies handlers of the differences. */
   #replace(items: readonly T[], resourceVersion: string): void {
     const gone = new Set(this.#cache.keys());
     const notifications: Notification<T>[] = [];
@@ -321,7 +324,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     }
   }
 
-  /** Stores `object`; returns what handlers are to hear. Another uid under the same name is another object. */
+  /** Stores `object` and returns its notifications. A changed UID counts as a delete and an add. */
   #put(key: string, object: T): Notification<T>[] {
     const old = this.#cache.get(key);
     this.#cache.set(key, object);
@@ -375,12 +378,12 @@ function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-/** A server that ends each watch as soon as it was opened must not be asked in a tight loop. */
+/** Treats a watch that ends immediately as a failure, so that reconnects back off. */
 class WatchEndedEarly extends Error {
   override readonly name = "WatchEndedEarly";
 }
 
-/** Adds an initial change to the state; true at the bookmark that ends it. */
+/** Applies an initial watch event to `state`. Returns true at the bookmark that ends the initial events. */
 function collect<T extends KubeObject>(
   state: Map<string, T>,
   change: Exclude<WatchChange<T>, { type: "ERROR" }>,

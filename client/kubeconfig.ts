@@ -1,7 +1,7 @@
 /** A context of a kubeconfig with its cluster and user. Certificates and the key are PEM text. */
 export interface KubeContext {
   readonly name: string;
-  /** `https://host:port` */
+  /** The server URL, `https://host:port`. */
   readonly server: string;
   readonly ca: string;
   readonly cert: string;
@@ -53,11 +53,11 @@ function named(list: unknown): Fields[] {
 }
 
 function fieldsOf(value: unknown): Fields {
-  // Narrowed by the check: an object that is no array has string keys.
+  // The cast is safe because the value is a non-array object.
   return typeof value === "object" && value !== null && !Array.isArray(value) ? value as Fields : {};
 }
 
 function base64(pem: string): string {
-  // PEM is ASCII, which is what btoa takes.
+  // PEM is ASCII, so btoa can encode it directly.
   return btoa(pem);
 }

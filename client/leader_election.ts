@@ -8,7 +8,7 @@ import { createInformer } from "./informer.ts";
 import { atLeast } from "./resource_version.ts";
 import type { Informer, RestClient } from "./types.ts";
 
-/** coordination.k8s.io/v1 Lease, as far as elections need it. */
+/** The fields of a coordination.k8s.io/v1 Lease that leader election uses. */
 export interface LeaseObject extends KubeObject {
   spec?: {
     holderIdentity?: string;
@@ -24,18 +24,21 @@ export interface LeaderElectionConfig {
   readonly name: string;
   /** Unique among the candidates. */
   readonly identity: string;
-  /** How long others wait for a silent leader. */
+  /** How long candidates wait after the last observed renewal before taking over. */
   readonly leaseDurationMs: number;
-  /** The leader gives up when it could not renew for this long; less than `leaseDurationMs`. */
+  /** The leader steps down if it cannot renew for this long. Must be less than `leaseDurationMs`. */
   readonly renewDeadlineMs: number;
-  /** Between two renewals (a quarter of it after one that failed), and between two tries of a candidate that is not told by its watch; less than `renewDeadlineMs`. */
+  /**
+   * The interval between renewals (a quarter of it after a failure) and between acquire attempts. Must be less than
+   * `renewDeadlineMs`.
+   */
   readonly retryPeriodMs: number;
-  /** Renews at fixed times of the wall clock, together with the few others of one machine. Default: false. */
+  /** Aligns renewals to the wall clock, so that processes on one machine wake together. Default false. */
   readonly alignsRenewals?: boolean | undefined;
-  /** Called each time this candidate becomes leader; `leadership` aborts when it no longer is. */
+  /** Called each time this candidate becomes leader. `leadership` aborts when leadership is lost. */
   readonly onStartedLeading: (leadership: AbortSignal) => void;
   readonly onStoppedLeading?: () => void;
-  /** A leader, this one or another, was observed. */
+  /** Called when a new leader is observed, including this candidate. */
   readonly onNewLeader?: (identity: string) => void;
 }
 
@@ -50,7 +53,7 @@ export interface LeaderElectionDeps {
 
 export interface LeaderElection extends Component {
   readonly isLeader: boolean;
-  /** "" while none is known. */
+  /** The last observed leader's identity, or "" if none is known. */
   readonly leader: string;
 }
 
@@ -111,13 +114,13 @@ class Election implements LeaderElection {
   readonly #informer: Informer<LeaseObject>;
   readonly #stop = new AbortController();
   readonly #done: Promise<void>;
-  /** The last Lease seen, by whatever way, and when it was first seen in that state (monotonic). */
+  /** The latest observed Lease, and the monotonic time at which that version was first seen. */
   #observed: LeaseObject | null = null;
   #observedAt = 0;
   #announced = "";
   readonly #status: Pick<Gauge, "set">;
   #leadership: AbortController | null = null;
-  /** Ends the candidate's wait. */
+  /** Interrupts the current sleep. */
   #wake: () => void = () => {};
 
   constructor(config: LeaderElectionConfig, deps: LeaderElectionDeps) {
@@ -133,9 +136,9 @@ class Election implements LeaderElection {
       deps,
     );
     this.#informer.subscribe({
-      added: (lease) => this.#saw(lease),
-      updated: (_old, lease) => this.#saw(lease),
-      deleted: () => this.#forgot(),
+      added: (lease) => this.#observe(lease),
+      updated: (_old, lease) => this.#observe(lease),
+      deleted: () => this.#onLeaseDeleted(),
     });
     this.#informer.start();
     this.#done = this.#run();
@@ -167,18 +170,18 @@ class Election implements LeaderElection {
     }
   }
 
-  /** Waits until the Lease is ours; false when stopped. */
+  /** Waits until the Lease is acquired. Returns false if the election was stopped. */
   async #acquire(): Promise<boolean> {
     const { retryPeriodMs } = this.#config;
     while (!this.#stop.signal.aborted) {
       const heldForMs = this.#heldByOtherForMs();
       if (heldForMs <= 0) {
-        if (await this.#try()) return true;
-        // Lost a race, or no answer: apart from the others, who try at the same moment.
+        if (await this.#tryAcquireOrRenew()) return true;
+        // The attempt failed. Back off with jitter, since the other candidates retry at the same time.
         if (this.#heldByOtherForMs() <= 0) await this.#sleep(retryPeriodMs * (0.25 + 0.75 * this.#deps.random.next()));
         continue;
       }
-      // With a live watch this ends by an event or by the expiry; polling would only ask what the watch tells anyway.
+      // Sleep until the Lease expires. The watch wakes us earlier if the holder changes, so no polling is needed.
       await this.#sleep(heldForMs + this.#deps.random.next() * Math.min(20, retryPeriodMs / 4));
     }
     return false;
@@ -195,14 +198,14 @@ class Election implements LeaderElection {
     let renewedAt = clock.monotonic();
     let failed = false;
     while (!this.#stop.signal.aborted) {
-      // Sleeping is cut short by stop alone: watch events about our own renewals must not make us renew at once.
+      // Only `stop` interrupts this sleep, so that watch events for our own renewals do not trigger another.
       const periodMs = this.#config.alignsRenewals ? renewalDelayMs(clock.now(), retryPeriodMs) : retryPeriodMs;
       await this.#sleep(failed ? retryPeriodMs / 4 : periodMs, true);
       if (this.#stop.signal.aborted) break;
       const startedAt = clock.monotonic();
       const left = renewedAt + renewDeadlineMs - startedAt;
       if (left <= 0 || this.#heldByOtherForMs() > 0) break;
-      failed = !(await within(this.#deps.timers, this.#try(), left) ?? false);
+      failed = !(await within(this.#deps.timers, this.#tryAcquireOrRenew(), left) ?? false);
       if (!failed) renewedAt = startedAt;
       else if (clock.monotonic() - renewedAt >= renewDeadlineMs) break;
     }
@@ -214,24 +217,24 @@ class Election implements LeaderElection {
     if (this.#stop.signal.aborted) await within(this.#deps.timers, this.#release(), renewDeadlineMs);
   }
 
-  /** One try to acquire or renew; true when the Lease is ours afterwards. Never rejects. */
-  async #try(): Promise<boolean> {
+  /** Makes one attempt to acquire or renew the Lease, and returns whether it succeeded. Never rejects. */
+  async #tryAcquireOrRenew(): Promise<boolean> {
     const { client, clock, log } = this.#deps;
     const { namespace, name, identity } = this.#config;
     try {
-      // The Lease from the watch or the last write is tried first; a conflict shows that it was stale.
+      // Use the cached Lease first. If it is stale, the update fails with a conflict.
       const known = this.#observed ?? await this.#read();
       if (this.#heldByOtherForMs() > 0) return false;
       if (known === null) {
         const fresh = { metadata: { name, namespace }, spec: this.#spec(null, clock.now()) };
-        this.#saw(await client.create<LeaseObject>(leases, fresh));
+        this.#observe(await client.create<LeaseObject>(leases, fresh));
         return true;
       }
-      this.#saw(await client.update<LeaseObject>(leases, { ...known, spec: this.#spec(known, clock.now()) }));
+      this.#observe(await client.update<LeaseObject>(leases, { ...known, spec: this.#spec(known, clock.now()) }));
       return this.#observed?.spec?.holderIdentity === identity;
     } catch (error) {
       log.debug("cannot acquire the Lease", { lease: name, error: String(error) });
-      // Conflict, already there, or an outcome unknown: look again before the next try.
+      // These errors mean that the cached Lease is stale, so reread it before the next attempt.
       if (isConflict(error) || isAlreadyExists(error) || isNotFound(error)) await this.#read().catch(() => null);
       return false;
     }
@@ -241,7 +244,7 @@ class Election implements LeaderElection {
     const { namespace, name } = this.#config;
     try {
       const lease = await this.#deps.client.get<LeaseObject>(leases, name, namespace);
-      this.#saw(lease);
+      this.#observe(lease);
       return lease;
     } catch (error) {
       if (!isNotFound(error)) throw error;
@@ -260,31 +263,31 @@ class Election implements LeaderElection {
     }
   }
 
-  /** Milliseconds that another's claim still has to run; 0 when the Lease is free, expired, ours or not known. */
+  /** Returns the time left on another holder's Lease, or 0 if it is free, expired, ours or unknown. */
   #heldByOtherForMs(): number {
     const spec = this.#observed?.spec;
     const holder = spec?.holderIdentity ?? "";
     if (holder === "" || holder === this.#config.identity) return 0;
-    // The figure in the Lease has whole seconds; ours may be finer, and all candidates are configured alike.
+    // The Lease's duration is rounded up to seconds, so prefer our configured one, which candidates share.
     const durationMs = Math.max(this.#config.leaseDurationMs, ((spec?.leaseDurationSeconds ?? 0) - 1) * 1000);
     return Math.max(0, this.#observedAt + durationMs - this.#deps.clock.monotonic());
   }
 
-  #saw(lease: LeaseObject): void {
+  #observe(lease: LeaseObject): void {
     const before = this.#observed;
     if (before?.metadata?.resourceVersion === lease.metadata?.resourceVersion && before !== null) return;
-    // A late watch event must not bring back what a newer answer replaced.
+    // Ignore a delayed watch event that is older than the Lease from a direct response.
     if (before !== null && isOlder(lease, before)) return;
     this.#observed = lease;
     this.#observedAt = this.#deps.clock.monotonic();
     const holder = lease.spec?.holderIdentity ?? "";
     if (holder !== "" && holder !== this.#announced) this.#config.onNewLeader?.(holder);
     if (holder !== "") this.#announced = holder;
-    // A renewal by the leader only moves the expiry; the waiting candidate looks again when its sleep ends.
+    // A renewal only extends the expiry, so wake the candidate only when the holder changes or is empty.
     if (holder === "" || holder !== before?.spec?.holderIdentity) this.#wake();
   }
 
-  #forgot(): void {
+  #onLeaseDeleted(): void {
     this.#observed = null;
     this.#wake();
   }
@@ -302,12 +305,12 @@ class Election implements LeaderElection {
     };
   }
 
-  /** Sleeps for `delayMs`, or until woken. @param deaf woken by stop alone */
-  async #sleep(delayMs: number, deaf = false): Promise<void> {
+  /** Sleeps for `delayMs` or until woken. With `wakeOnlyOnStop`, Lease changes do not wake it. */
+  async #sleep(delayMs: number, wakeOnlyOnStop = false): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const timer: Timer = this.#deps.timers.schedule(delayMs, resolve);
     this.#wake = () => {
-      if (!deaf || this.#stop.signal.aborted) resolve();
+      if (!wakeOnlyOnStop || this.#stop.signal.aborted) resolve();
     };
     if (this.#stop.signal.aborted) resolve();
     await promise;
@@ -316,7 +319,7 @@ class Election implements LeaderElection {
   }
 }
 
-/** As client-go releases: no holder, one second left, so that even a candidate that goes by the figures takes it soon. */
+/** Returns the Lease as client-go releases it: with no holder and a one-second duration. */
 function released(lease: LeaseObject, now: number): LeaseObject {
   return {
     ...lease,
@@ -336,7 +339,7 @@ function isOlder(a: LeaseObject, b: LeaseObject): boolean {
   return a.metadata?.uid === b.metadata?.uid && !atLeast(x, y);
 }
 
-/** The outcome of `work`, or undefined when it takes longer than `limitMs`. */
+/** Resolves to the result of `work`, or to undefined after `limitMs`. */
 async function within<T>(timers: Timers, work: Promise<T>, limitMs: number): Promise<T | undefined> {
   const { promise, resolve } = Promise.withResolvers<undefined>();
   const timer = timers.schedule(limitMs, () => resolve(undefined));

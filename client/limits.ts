@@ -1,53 +1,52 @@
-/** How long a unary request may take, from dialling to the last byte of the answer. */
+/** The timeout of a non-watch request, from connecting to the last byte of the response. */
 export const requestTimeoutMs = 10_000;
-/** How long an apiserver may take to open a watch (send the headers of the answer). */
+/** The timeout for receiving the response headers of a watch. */
 export const watchOpenTimeoutMs = 10_000;
 /** An endpoint that failed is tried last for this long. */
 export const deadEndpointMs = 2_000;
 /**
- * Streams that one HttpClient carries for watches. A server opens at most 200 HTTP/2 streams a connection and the 201st
- * waits for ever without an error, so a further client (hence a further connection) is opened well before.
+ * The maximum watches per HttpClient (one connection). Servers allow 200 HTTP/2 streams per connection, and further
+ * ones hang without an error, so this stays well below that.
  */
 export const streamsPerWatchClient = 50;
 /** An endpoint is probed when its watches have been silent, or a request has waited, for this long. */
 export const watchProbePeriodMs = 2_000;
-/** How long that answer may take before everything under way at the endpoint is given up. */
+/** The probe timeout, after which all in-flight requests to the endpoint are aborted. */
 export const watchProbeTimeoutMs = 3_000;
-/** The longest that a client takes to leave an apiserver that has fallen silent: the probe may have just been skipped. */
+/** The worst-case time to fail over from an unresponsive apiserver, allowing for one skipped probe. */
 export const silentApiServerMs = 2 * watchProbePeriodMs + watchProbeTimeoutMs;
-/** Answers 429 and 503 with Retry-After are retried this many times. */
+/** The maximum retries of 429 and 503 responses that have a Retry-After. */
 export const maxThrottleRetries = 5;
-/** The longest Retry-After that is obeyed, seconds; a longer one is cut to this. */
+/** The cap on a Retry-After delay. */
 export const maxRetryAfterSeconds = 10;
 
-/** The longest single watch change, bytes. etcd's largest object is 1.5 MiB; JSON escapes may triple it. */
+/** The maximum size of one watch event. etcd's largest object is 1.5 MiB; JSON escapes may triple it. */
 export const maxWatchChangeBytes = 16 * 1024 * 1024;
 
-/** Reflector: a watch that ended well is opened again after a random delay up to this. */
+/** The maximum random delay before reopening a watch that ended cleanly. */
 export const rewatchJitterMs = 20;
-/** A watch that ended in order sooner than this counts as failed, milliseconds. */
+/** A watch that ends cleanly in less than this time counts as a failure. */
 export const briefWatchMs = 500;
-/** Reflector: first delay after a failure; doubles up to the maximum. */
+/** The informer's initial retry delay, which doubles up to the maximum. */
 export const reflectorBackoffBaseMs = 50;
 export const reflectorBackoffMaxMs = 10_000;
-/** A watch that lived this long resets the delay. */
+/** A watch that lasts this long resets the backoff. */
 export const reflectorBackoffResetMs = 5_000;
-/** How long an informer that is to have caught up waits for the watch to say so. */
+/** The longest time that an informer's `caughtUp` and `reaches` wait for the watch. */
 export const catchUpMs = 500;
-/** From this rate on an informer takes its `busyGatherMs`, until the rate has halved. */
+/** At this event rate an informer switches to `busyGatherMs`, until the rate falls below half of it. */
 export const busyChangesPerSecond = 150;
-/** client-go asks for a watch of 5 to 10 minutes, so that connections spread over apiservers again. */
+/** Watches last 5 to 10 minutes, as in client-go, so that connections rebalance across apiservers. */
 export const watchTimeoutSecondsMin = 300;
 
-/** Per-key delay of a work queue's rate limiter (client-go: 5 ms doubling to 1000 s; shorter at the top here). */
+/** The per-key backoff of work queues. client-go also starts at 5 ms, but its maximum is 1000 s. */
 export const requeueBaseMs = 5;
 export const requeueMaxMs = 60_000;
-/** Keys that a work queue hands out before it yields to the event loop. Even. */
+/** The number of keys that a work queue hands out before yielding to the event loop. Must be even. */
 export const keysPerTurn = 512;
 
 /** Events waiting to be written; more are dropped and counted. */
 export const maxQueuedEvents = 4_096;
-/** Events written at once. */
 export const maxConcurrentEvents = 64;
 /** Event series remembered for aggregation (client-go: an LRU of 4096). */
 export const maxEventSeries = 4_096;
@@ -57,24 +56,24 @@ export const eventRefillMs = 300_000;
 /** More than this many events that differ only in their message within the window become one combined event. */
 export const maxSimilarEvents = 10;
 export const similarEventsWindowMs = 600_000;
-/** Tries to write one event before it is dropped (client-go: 12). */
+/** Attempts to write an Event before it is dropped, as in client-go. */
 export const maxEventTries = 12;
 export const eventRetryMs = 2_000;
-/** The longest message of an Event, UTF-8 bytes (validation's limit of core/v1 Events). */
+/** The maximum Event message size in UTF-8 bytes, which is the core/v1 validation limit. */
 export const maxEventMessageBytes = 1_024;
 
-/** Batches under way at once; writes that come up meanwhile wait for the next one. */
+/** The maximum concurrent batches. Further writes wait for the next batch. */
 export const maxBatchesUnderWay = 2;
-/** A larger body is sent by itself, bytes. */
+/** Requests with a larger body are not batched. */
 export const maxBatchedBodyBytes = 64 * 1024;
-/** The bytes that one request's head adds to a batch beside its path. */
+/** The estimated per-request overhead in a batch, excluding path and body. */
 export const batchHeadBytes = 256;
-/** Writes that wait for a batch; more are sent by themselves. */
+/** The maximum writes waiting for a batch. Further ones are sent individually. */
 export const maxBatchQueue = 4_096;
 
-/** Questions to the API server about who may read a component's metrics: at once, answers kept, and for how long (upstream's 10 s). */
+/** Limits for delegated auth: concurrent reviews, cached results, and their TTL (10 s, as upstream). */
 export const maxAccessReviews = 32;
 export const maxAccessAnswers = 256;
 export const accessAnswerMs = 10_000;
-/** Requests that yield, under way at once: while urgent ones are under way too, and while none is. */
+/** The maximum concurrent low-priority requests, with (`beside`) and without (`alone`) urgent ones in flight. */
 export const maxYielding = { beside: 16, alone: 64 };

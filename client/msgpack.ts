@@ -1,4 +1,4 @@
-/** msgpack of API objects, loaded on first use: a JSON client (scheduler, controllers, CLI) never pays for it. */
+/** The msgpack codec. It is imported lazily, so that JSON-only clients never load it. */
 export interface MsgpackCodec {
   encode(value: unknown): Uint8Array;
   decode(bytes: Uint8Array): unknown;

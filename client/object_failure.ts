@@ -39,7 +39,7 @@ export function reportFailure(
   error: unknown,
 ): void {
   log.error("cannot process an object", { kind: info.kind, key: keyOf(object), error: stackOf(error) });
-  // An Event about an Event could fail in the same way, without end.
+  // Recording an Event about an Event could fail in the same way and loop forever.
   if (info.kind === "Event") return;
   recorder.event(referenceTo(info, object), "Warning", "ProcessingFailed", `The object may be invalid: ${error}`);
 }

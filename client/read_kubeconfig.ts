@@ -1,4 +1,4 @@
-/** Kubeconfigs as options for `createTransport`. This is a module of its own because components read no YAML. */
+/** Converts kubeconfigs to `createTransport` options. Kept separate so that components load no YAML parser. */
 import type { KubeconfigHost } from "../platform/kubeconfig_host.ts";
 import {
   type Entry,

@@ -1,13 +1,13 @@
 import type { Counter, Histogram, Metrics } from "../platform/mod.ts";
 
-/** Upstream's bounds, in seconds. */
+/** Upstream's histogram buckets, in seconds. */
 const buckets = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60];
 /** Upstream uses this label as the code of a request that got no response. */
-const noAnswer = "<error>";
+const noResponseCode = "<error>";
 
 /** Counts the requests to one apiserver. */
 export interface HostMetrics {
-  /** @param code null: no answer came @param seconds null for a watch, whose length is no latency */
+  /** Records a request. `code` is null if there was no response, and `seconds` is null for a watch. */
   answered(method: string, code: number | null, seconds: number | null): void;
 }
 
@@ -17,8 +17,8 @@ interface MethodSeries {
 }
 
 /**
- * rest_client_requests_total and rest_client_request_duration_seconds for one host, with upstream's labels. Bounded: the
- * methods are those of the client, the codes those of HTTP. A series is found by two lookups, without making a key.
+ * Creates rest_client_requests_total and rest_client_request_duration_seconds for one host, with upstream's labels.
+ * Series are cached by method and status code, both of which are bounded.
  */
 export function hostMetrics(metrics: Metrics, host: string): HostMetrics {
   const total = metrics.counter("rest_client_requests_total", "HTTP requests, by status code, method and host.");
@@ -43,7 +43,7 @@ export function hostMetrics(metrics: Metrics, host: string): HostMetrics {
       const series = seriesOf(method);
       let count = series.codes.get(code);
       if (count === undefined) {
-        count = total.with({ code: code === null ? noAnswer : String(code), method, host });
+        count = total.with({ code: code === null ? noResponseCode : String(code), method, host });
         series.codes.set(code, count);
       }
       count.add();

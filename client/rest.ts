@@ -20,7 +20,7 @@ import { chunksOf, frameSplitter, jsonType, lineSplitter, msgpackType, parseJson
 export interface RestOptions {
   readonly encoding: "json" | "msgpack";
   readonly userAgent: string;
-  /** Asks for objects without managedFields, which are half of what reading one costs. An update leaves them as they are. */
+  /** Requests objects without managedFields, which halves read cost. Updates preserve the stored ones. */
   readonly unmanaged?: boolean;
 }
 
@@ -102,7 +102,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       const splitter = binary ? frameSplitter() : lineSplitter();
       const parse = binary ? (await msgpack()).decode : parseJson;
       for await (const chunk of chunksOf(response.body)) {
-        // The one place where a watch change is trusted to have the shape that the API promises.
+        // Watch events are not validated; the casts trust the server to follow the API.
         for (const message of splitter.push(chunk)) {
           const { type, object } = parse(message) as WatchChange<T>;
           yield { type, object: withoutNulls(object) } as WatchChange<T>;
@@ -115,7 +115,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
     }
   }
 
-  // `as T` below: the caller names the type of the resource that the path addresses; the server validated it.
+  // The `as T` casts below trust the caller's type, since the server has validated the objects.
   return {
     async get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T> {
       return await call("GET", pathOf(info, namespace, name)) as T;
@@ -175,7 +175,7 @@ function isMsgpack(response: Response): boolean {
   return (response.headers.get("content-type") ?? "").startsWith(msgpackType);
 }
 
-/** apiVersion and kind are what the path says; objects out of a list do not carry them. */
+/** Fills in apiVersion and kind, which list items do not have. */
 function typed<T extends KubeObject>(info: ResourceInfo, object: T): T {
   if (object.apiVersion !== undefined && object.kind !== undefined) return object;
   return { ...object, apiVersion: apiVersionOf(info), kind: info.kind };
@@ -213,7 +213,7 @@ async function failure(response: Response, decode: (response: Response) => Promi
   try {
     body = await decode(response);
   } catch {
-    // A proxy's page, or a body cut short: the HTTP status alone has to do.
+    // The body is not a Status (e.g. a proxy's error page), so use the HTTP status code alone.
   }
   const error = errorFromBody(response.status, body);
   const retryAfterSeconds = Number(response.headers.get("retry-after") ?? "");

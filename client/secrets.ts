@@ -4,7 +4,7 @@ import { secrets } from "../api/resources.ts";
 import { emptyBytes, fromUtf8 } from "../base/bytes.ts";
 import type { RestClient } from "./types.ts";
 
-/** The entries of a Secret as text; none without a reference. */
+/** Reads a Secret's entries as text. Returns an empty list if there is no reference. */
 export async function readSecret(
   client: RestClient,
   reference: SecretReference | undefined,

@@ -1,4 +1,4 @@
-/** Test doubles for rooms that talk to an apiserver: a small apiserver in memory, and what goes with it. Tests only. */
+/** Test doubles for packages that call the API, including a small in-memory apiserver. */
 import type { KubeObject } from "../api/meta.ts";
 import { pods, type ResourceInfo } from "../api/resources.ts";
 import { alreadyExists, type ApiError, conflict, expired, notFound } from "../api/status.ts";
@@ -27,21 +27,21 @@ export interface FakeApi {
   readonly client: RestClient;
   /** Returns the stored objects, in order of creation. */
   objects<T extends KubeObject>(info: ResourceInfo): T[];
-  /** Breaks all watches, as the death of an apiserver does. */
+  /** Breaks all watches, simulating an apiserver crash. */
   disconnect(): void;
   /** Forgets all history: watches from an older resourceVersion get 410. */
   compact(): void;
-  /** Asked before each call; an error returned is the call's outcome. `watch` calls have verb "watch". */
+  /** Called before each request, including watches. A returned error makes the request fail. */
   intercept: (verb: string, info: ResourceInfo, name: string) => ApiError | Error | null;
   /** Sends a bookmark to every watch. */
   bookmark(): void;
-  /** Each call: `list pods`, `update leases kube-system/x`. */
+  /** A log of all calls, such as `list pods` or `update leases kube-system/x`. */
   readonly calls: string[];
 }
 
 /**
- * Uids, generations, resourceVersions, preconditions, finalizers and watches as the real one has them; no validation, no
- * defaults, merge patches only, selectors only of the forms `metadata.name=`, `spec.nodeName=`.
+ * Creates a fake API with UIDs, generations, resourceVersions, preconditions, finalizers and watches. It has no
+ * validation or defaults, and supports only merge patches and `metadata.name=` and `spec.nodeName=` selectors.
  */
 export function createFakeApi(deps: { clock: Clock }): FakeApi {
   const tables = new Map<string, Map<string, KubeObject>>();
@@ -81,7 +81,7 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     next.metadata = { ...next.metadata, resourceVersion: String(version) };
     if (specChanged) next.metadata.generation = (old.metadata?.generation ?? 0) + 1;
     const key = keyOf(next);
-    if (next.metadata.deletionTimestamp !== undefined && !holds(info, next)) {
+    if (next.metadata.deletionTimestamp !== undefined && !isDeletionBlocked(info, next)) {
       tableOf(info).delete(key);
       record(info, "DELETED", next);
     } else {
@@ -102,7 +102,7 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     if (options.propagationPolicy === "Orphan") finalizers.add("orphan");
     const grace = options.gracePeriodSeconds ?? (info.kind === "Pod" && scheduled(object) ? 30 : 0);
     object.metadata = { ...object.metadata, ...(finalizers.size > 0 ? { finalizers: [...finalizers] } : {}) };
-    if (holds(info, object) || grace > 0) {
+    if (isDeletionBlocked(info, object) || grace > 0) {
       object.metadata.deletionTimestamp ??= formatTime(deps.clock.now());
       object.metadata.deletionGracePeriodSeconds = grace;
       write(info, find(info, key), object, false);
@@ -114,7 +114,7 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     record(info, "DELETED", object);
   };
 
-  // `as T` throughout: the fake returns what the caller stored.
+  // The `as T` casts are safe because the fake returns what the caller stored.
   const client: RestClient = {
     async get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string) {
       const key = keyOf({ metadata: { name, ...(namespace === undefined ? {} : { namespace }) } });
@@ -202,7 +202,7 @@ export function createFakeApi(deps: { clock: Clock }): FakeApi {
     let seen = Number(options.resourceVersion ?? "0");
     if (seen < compacted) throw expired(`too old resource version: ${seen} (${compacted})`);
     let broken = false;
-    // As the real one: who names a pace hears at once how far it has come.
+    // Like the real server, send an immediate bookmark to a watch that sets `gatherMs`.
     let marks = options.gatherMs === undefined ? 0 : 1;
     let wakeUp: () => void = () => {};
     const wake = (event: "change" | "disconnect" | "bookmark") => {
@@ -251,8 +251,8 @@ function scheduled(object: KubeObject): boolean {
   return typeof fields(fields(object)["spec"])["nodeName"] === "string";
 }
 
-/** Whether something keeps a deleted object: finalizers, or a Namespace's own. */
-function holds(info: ResourceInfo, object: KubeObject): boolean {
+/** Returns whether finalizers or a pod's grace period prevent the object's removal. */
+function isDeletionBlocked(info: ResourceInfo, object: KubeObject): boolean {
   if ((object.metadata?.finalizers ?? []).length > 0) return true;
   if (info.kind === "Namespace") {
     const own = fields(fields(object)["spec"])["finalizers"];
@@ -274,7 +274,7 @@ function fields(value: unknown): Record<string, unknown> {
   return typeof value === "object" && value !== null ? value as Record<string, unknown> : {};
 }
 
-/** RFC 7386. */
+/** Applies a JSON merge patch (RFC 7386). */
 function merge(target: unknown, patch: unknown): unknown {
   if (typeof patch !== "object" || patch === null || Array.isArray(patch)) return patch;
   const result: Record<string, unknown> = { ...fields(target) };

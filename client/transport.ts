@@ -22,19 +22,19 @@ import { type HostMetrics, hostMetrics } from "./request_metrics.ts";
 import type { Transport } from "./types.ts";
 
 export interface TransportOptions {
-  /** Base URLs of equal apiservers, `https://host:port`. */
+  /** The base URLs (`https://host:port`) of interchangeable apiservers. */
   readonly endpoints: readonly string[];
   readonly tls?: Partial<TlsIdentity>;
   readonly overrides?: HttpOverrides;
   /** Sent as a bearer token. */
   readonly token?: string;
-  /** Is called for every request, and takes the place of `token`. */
+  /** Returns the bearer token for each request. Overrides `token`. */
   readonly currentToken?: () => Promise<string | undefined>;
-  /** Offer HTTP/2 (default true). `only` is cheaper, where every endpoint speaks it and is reached without a proxy. */
+  /** Whether to offer HTTP/2 (default true). `only` is cheaper, but needs HTTP/2 endpoints and no proxy. */
   readonly http2?: boolean | "only";
-  /** Milliseconds for a unary request; default `limits.requestTimeoutMs`. */
+  /** The timeout of non-watch requests. Defaults to `limits.requestTimeoutMs`. */
   readonly requestTimeoutMs?: number;
-  /** Probes silent watches at fixed times of the wall clock, together with the few other clients of one machine. */
+  /** Aligns liveness probes to the wall clock, so that clients on one machine wake together. */
   readonly alignsProbes?: boolean;
 }
 
@@ -48,13 +48,13 @@ export interface TransportDeps {
 }
 
 export type ClosableTransport = Transport & {
-  /** Gives up what is under way and closes every connection. */
+  /** Aborts all in-flight requests and closes every connection. */
   close(): void;
 };
 
 type RequestParts = Parameters<Transport>[1];
 
-/** One HttpClient for watches and how many streams it carries. */
+/** An HttpClient used for watches, with its number of open streams. */
 interface WatchClient {
   readonly client: HttpClient;
   open: number;
@@ -63,17 +63,17 @@ interface WatchClient {
 interface Endpoint {
   readonly url: string;
   readonly metrics: HostMetrics;
-  /** Made on first use; dropped when the endpoint fails, so that no half-dead connection is used again. */
+  /** The client for non-watch requests. Created lazily, and discarded with its connections on failure. */
   unary: HttpClient | null;
   readonly watches: WatchClient[];
-  /** Aborts everything under way at this endpoint. */
+  /** The abort controllers of all in-flight requests to this endpoint. */
   readonly underWay: Set<AbortController>;
-  /** The endpoint's open requests that are watches. */
+  /** The subset of `underWay` that are watches. */
   readonly streams: Set<AbortController>;
   openWatches: number;
   deadUntil: number;
   lastHeard: number;
-  /** The process that answered last, where it says so. */
+  /** The last seen server instance ID, used to detect restarts. */
   instance: string | null;
   probing: boolean;
 }
@@ -103,7 +103,7 @@ class EndpointPool {
   readonly #options: TransportOptions;
   readonly #deps: TransportDeps;
   readonly #endpoints: Endpoint[];
-  /** Where the last good answer came from. */
+  /** The index of the endpoint that last responded. */
   #current: number;
   #closed = false;
   #probeTimer: { cancel(): void } | null = null;
@@ -124,7 +124,7 @@ class EndpointPool {
       instance: null,
       probing: false,
     }));
-    // Components start on different apiservers, or all of them would lean on the first.
+    // Start at a random endpoint to spread clients across the apiservers.
     this.#current = options.endpoints.length > 0 ? deps.random.int(options.endpoints.length) : 0;
   }
 
@@ -141,13 +141,13 @@ class EndpointPool {
       const waitMs = retryAfterMs(response);
       if (waitMs === null || retries >= limits.maxThrottleRetries) return response;
       await response.body?.cancel();
-      // 503 is one apiserver's state (starting, or cut off from the store's leader): another may do better.
+      // A 503 is specific to one apiserver (starting, or cut off from the store leader), so try another.
       if (response.status === 503) this.#advance();
       await this.#deps.timers.sleep(waitMs * (1 + 0.2 * this.#deps.random.next()), init.signal);
     }
   }
 
-  /** The answer of the first endpoint that gives one. */
+  /** Tries the endpoints in order and returns the first response. */
   async #fromAny(path: string, init: RequestParts): Promise<Response> {
     const repeatable = init.method === "GET" || init.method === "HEAD";
     let failure: unknown;
@@ -183,7 +183,7 @@ class EndpointPool {
     );
   }
 
-  /** Endpoint indexes, the current one first, those that failed a moment ago last. */
+  /** Returns the endpoint indexes to try, starting at the current one, with recently failed ones last. */
   #order(): number[] {
     const now = this.#deps.clock.monotonic();
     const count = this.#endpoints.length;
@@ -203,7 +203,7 @@ class EndpointPool {
     const controller = new AbortController();
     const timeoutMs = stream ? limits.watchOpenTimeoutMs : this.#options.requestTimeoutMs ?? limits.requestTimeoutMs;
     const giveUp = () => controller.abort(new NetworkError(`No answer from ${endpoint.url} within ${timeoutMs} ms`));
-    // Where another endpoint could take over, a probe tells a slow request from a silent apiserver.
+    // If failover is possible, probe the endpoint to distinguish a slow request from a dead apiserver.
     const probeMs = this.#endpoints.length > 1 ? Math.min(limits.watchProbePeriodMs, timeoutMs) : timeoutMs;
     let timer = this.#deps.timers.schedule(probeMs, () => {
       if (!endpoint.probing && this.#endpoints.length > 1) void this.#probe(endpoint);
@@ -232,13 +232,13 @@ class EndpointPool {
         endpoint.metrics.answered(init.method, response.status, null);
         return this.#streamed(endpoint, response, response.body, controller, release);
       }
-      // Read whole here, so that the time limit covers the body and a GET broken off half-way can be repeated.
+      // Buffer the body here, so that the timeout covers it and a truncated GET can be retried.
       const whole = response instanceof BytesResponse ? response : wholeResponse(await wholeBody(response), response);
       endpoint.metrics.answered(init.method, response.status, seconds());
       return whole;
     } catch (error) {
       endpoint.metrics.answered(init.method, null, seconds());
-      // A time limit or a failed probe aborts with the NetworkError that says so.
+      // After a timeout or failed probe, throw the NetworkError that was given as the abort reason.
       throw controller.signal.aborted && !init.signal?.aborted ? controller.signal.reason : error;
     } finally {
       timer.cancel();
@@ -247,14 +247,14 @@ class EndpointPool {
   }
 
   #init(init: RequestParts, signal: AbortSignal, token = this.#options.token): RequestInit {
-    // On one machine a compressor costs more than the bytes that it saves; fetch() would ask for it by itself.
+    // Override fetch()'s default, because on one machine compression costs more than it saves.
     const headers: Record<string, string> = { "accept-encoding": "identity", ...init.headers };
     if (token !== undefined) headers["authorization"] = `Bearer ${token}`;
     const base: RequestInit = { method: init.method, headers, signal };
     return init.body === undefined ? base : { ...base, body: unshared(init.body) };
   }
 
-  /** The body of a watch, passed through chunk by chunk; notes life signs, and gives the stream's place back at its end. */
+  /** Wraps a watch body to record activity on each chunk and to call `release` when it ends. */
   #streamed(
     endpoint: Endpoint,
     response: Response,
@@ -264,8 +264,8 @@ class EndpointPool {
   ): Response {
     const reader = body.getReader();
     const clock = this.#deps.clock;
-    // Cancelling settles the read under way. Racing each read against one promise for the abort would do as well, but
-    // that promise would keep a reaction for every chunk of a watch that may last for hours.
+    // Cancel the reader to settle the pending read. Racing each read against an abort promise would leak one reaction
+    // per chunk.
     const onAbort = () => void reader.cancel(controller.signal.reason).catch(() => {});
     if (controller.signal.aborted) onAbort();
     else controller.signal.addEventListener("abort", onAbort, { once: true });
@@ -280,7 +280,7 @@ class EndpointPool {
       async pull(sink) {
         try {
           const { done, value } = await reader.read();
-          // A cancelled read ends in order; the consumer must learn that it was cut short.
+          // A canceled read looks like a clean end, so surface the abort as an error.
           controller.signal.throwIfAborted();
           if (done) {
             end();
@@ -310,7 +310,8 @@ class EndpointPool {
   #watchClient(endpoint: Endpoint): WatchClient {
     let watch = endpoint.watches.find((each) => each.open < limits.streamsPerWatchClient);
     if (watch === undefined) {
-      // Our own HTTP/2 holds no stream up for another. A response and the change that it made then arrive in one read.
+      // Our HTTP/2 client never blocks one stream on another, so share the connection. A response and its watch event
+      // can then arrive in one read.
       const shares = this.#options.http2 === "only" && endpoint.watches.length === 0;
       watch = { client: shares ? endpoint.unary ??= this.#client() : this.#client(), open: 0 };
       endpoint.watches.push(watch);
@@ -326,7 +327,7 @@ class EndpointPool {
     endpoint.openWatches--;
     if (watch.open > 0) return;
     const at = endpoint.watches.indexOf(watch);
-    // One idle client is kept: the next watch then needs no handshake.
+    // Keep the first client open, so that the next watch needs no handshake.
     if (at > 0 || at === -1) {
       if (at > 0) endpoint.watches.splice(at, 1);
       watch.client.close();
@@ -337,7 +338,7 @@ class EndpointPool {
     }
   }
 
-  /** A stopped process keeps its connections open: without a probe its watches would be silent for ever. */
+  /** Periodically probes endpoints with idle watches, since a frozen server keeps its connections open. */
   #scheduleProbe(): void {
     if (this.#probeTimer !== null || this.#closed) return;
     const periodMs = limits.watchProbePeriodMs;
@@ -367,12 +368,12 @@ class EndpointPool {
         this.#init({ method: "GET", headers: {} }, controller.signal),
       );
       this.#noteInstance(endpoint, response, controller);
-      // Read, not cancelled, which would end an HTTP/1.1 connection.
+      // Read the body, because canceling it would close an HTTP/1.1 connection.
       await response.arrayBuffer();
       endpoint.lastHeard = this.#deps.clock.monotonic();
     } catch (error) {
       if (this.#closed) return;
-      // A life sign on a watch meanwhile outweighs a slow probe.
+      // Ignore the failed probe if the endpoint has sent other data recently.
       if (this.#deps.clock.monotonic() - endpoint.lastHeard < limits.watchProbeTimeoutMs) return;
       this.#deps.log.warn("apiserver stopped responding; moving to another", {
         endpoint: endpoint.url,
@@ -389,10 +390,9 @@ class EndpointPool {
   }
 
   /**
-   * A machine that lost its power and came back says nothing on the connections of its former life, while new ones,
-   * probes' among them, are answered. Where a request found nobody, or another process than before, the watches are opened
-   * again: they resume where they were.
-   * @param except was opened just now
+   * Aborts the endpoint's watches so that they reconnect. After a power loss and reboot, old connections hang while new
+   * ones work, so this runs when a request fails or the server instance changes.
+   * @param except the request that detected the restart
    */
   #endWatches(endpoint: Endpoint, reason: NetworkError, except?: AbortController): void {
     for (const controller of [...endpoint.streams]) if (controller !== except) controller.abort(reason);
@@ -414,7 +414,7 @@ class EndpointPool {
   }
 }
 
-/** Milliseconds to wait before asking again, or null when the answer stands. */
+/** Returns the delay before retrying a throttled request, or null if the response is final. */
 function retryAfterMs(response: Response): number | null {
   if (response.status !== 429 && response.status !== 503) return null;
   const seconds = Number(response.headers.get("retry-after") ?? "");

@@ -2,8 +2,8 @@ import type { KubeObject } from "../api/meta.ts";
 import type { ResourceInfo } from "../api/resources.ts";
 
 /**
- * One HTTP exchange with some apiserver. `path` starts with `/` and includes the query. Rejects when no answer came
- * from any apiserver. An in-process apiserver is passed in as such a function, never imported.
+ * Sends one HTTP request to any apiserver, and rejects if none responds. `path` starts with `/` and includes the query.
+ * An in-process apiserver is also passed in as a Transport, never imported.
  */
 export type Transport = (
   path: string,
@@ -12,7 +12,7 @@ export type Transport = (
     headers: Record<string, string>;
     body?: Uint8Array;
     signal?: AbortSignal;
-    /** The answer's body is long-lived (a watch): it gets no time limit and a connection of its own. */
+    /** Marks a long-lived response (a watch), whose body has no timeout and uses a separate connection. */
     stream?: boolean;
   },
 ) => Promise<Response>;
@@ -34,7 +34,7 @@ export interface WatchOptions extends ListOptions {
   /** KEP-3157: all objects as ADDED first, then a bookmark annotated `k8s.io/initial-events-end`. */
   readonly sendInitialEvents?: boolean;
   readonly timeoutSeconds?: number;
-  /** How long the server may keep changes to send them together (`Prefer: gather=MS`; upstream's ignores it). */
+  /** How long the server may delay events to batch them (`Prefer: gather=MS`, which upstream ignores). */
   readonly gatherMs?: number;
   readonly signal?: AbortSignal;
 }
@@ -55,19 +55,19 @@ export interface DeleteOptions {
   readonly preconditions?: { uid?: string; resourceVersion?: string };
 }
 
-/** A failed call: carries the Status of the answer. */
+/** An error that carries the Status of a failed API response. */
 export interface ApiFailure extends Error {
   readonly code: number;
   readonly reason: string;
   readonly retryAfterSeconds?: number | undefined;
 }
 
-/** Typed access by resource. Every call rejects with an `ApiError` (see `client/errors.ts`) when the answer is a Status failure. */
+/** A typed API client. Calls reject with an `ApiError` (see `client/errors.ts`) on a failure Status. */
 export interface RestClient {
   get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T>;
   list<T extends KubeObject>(info: ResourceInfo, options?: ListOptions): Promise<ObjectList<T>>;
   create<T extends KubeObject>(info: ResourceInfo, object: T): Promise<T>;
-  /** The object's resourceVersion is the precondition. @param subresource e.g. `status` */
+  /** Updates an object, or a subresource such as `status`, with its resourceVersion as the precondition. */
   update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T>;
   patch<T extends KubeObject>(
     info: ResourceInfo,
@@ -86,7 +86,7 @@ export interface RestClient {
     body: unknown,
   ): Promise<R>;
   watch<T extends KubeObject>(info: ResourceInfo, options: WatchOptions): AsyncIterable<WatchChange<T>>;
-  /** Any path, e.g. `/version`. */
+  /** Sends a GET for any path, such as `/version`. */
   raw(path: string): Promise<Response>;
 }
 
@@ -94,15 +94,15 @@ export interface InformerOptions<T> {
   readonly namespace?: string;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
-  /** Take the first state from the watch itself (KEP-3157) instead of a list; falls back to list where unsupported. */
+  /** Gets the initial state from the watch (KEP-3157), falling back to a list if that is unsupported. */
   readonly watchList?: boolean;
-  /** The pace to begin with: {@linkcode Informer.pace}. */
+  /** The initial batching delay; see {@linkcode Informer.pace}. */
   readonly gatherMs?: number;
-  /** Takes the place of `gatherMs` while changes come so often that waking for each costs more than handling it. */
+  /** Replaces `gatherMs` while the event rate is high, to reduce wake-ups. */
   readonly busyGatherMs?: number;
-  /** Drops what the cache need not hold (managedFields, say). Must not change metadata.name, namespace, uid, resourceVersion. */
+  /** Trims objects before caching. Must not change the name, namespace, UID or resourceVersion. */
   readonly transform?: (object: T) => T;
-  /** Named indexes: each object is found under every value it returns. */
+  /** Named index functions. An object is indexed under every value that the function returns. */
   readonly indexers?: Readonly<Record<string, (object: Readonly<T>) => readonly string[]>>;
 }
 
@@ -124,21 +124,18 @@ export interface Informer<T extends KubeObject> {
   byIndex(index: string, value: string): Readonly<T>[];
   /** Handlers run synchronously, in order. Objects already known are replayed as added. */
   subscribe(handlers: InformerHandlers<T>): void;
-  /**
-   * From now on the server may keep changes for so many milliseconds and send them together: what is in no hurry costs
-   * less. A watch under way goes on where it was, at the new pace.
-   */
+  /** Lets the server batch events for up to `gatherMs`. A running watch is resumed with the new delay. */
   pace(gatherMs: number): void;
   /**
-   * Resolves when the copy shows all that had happened when this was called, at the latest after
-   * `limits.catchUpMs`. Rejects when the server cannot say what had happened.
+   * Resolves when the cache has all changes made before this call, or after `limits.catchUpMs`. Rejects if the server's
+   * current revision cannot be read.
    */
   caughtUp(): Promise<void>;
   /**
-   * Whether the copy shows all up to `version`, which may be that of an object of any kind, within `limits.catchUpMs`.
-   * Opens the watch again: to an informer that has a pace, our apiservers then say at once how far they are.
+   * Returns whether the cache reaches `version` (of any kind) within `limits.catchUpMs`. Reopens the watch, because our
+   * apiservers send an immediate bookmark to watches that set `gatherMs`.
    */
   reaches(version: string): Promise<boolean>;
-  /** The last resourceVersion seen, for "has it seen my own write?" (compare with `atLeast` of `client/mod.ts`). */
+  /** The last seen resourceVersion. Compare it with `atLeast` to check whether a write is in the cache. */
   readonly resourceVersion: string;
 }

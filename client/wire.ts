@@ -4,19 +4,19 @@ import * as limits from "./limits.ts";
 export const jsonType = "application/json";
 export const msgpackType = "application/vnd.msgpack";
 
-/** A watch stream that breaks its own framing, or a change longer than `limits.maxWatchChangeBytes`. */
+/** Thrown for a malformed watch stream, or for an event larger than `limits.maxWatchChangeBytes`. */
 export class WireError extends Error {
   override readonly name = "WireError";
 }
 
-/** Cuts a byte stream into messages. `push` gives those that became whole, in order. */
+/** Splits a byte stream into messages. `push` returns the messages that the chunk completes. */
 export interface Splitter {
   push(chunk: Uint8Array): Uint8Array[];
 }
 
-/** One message a line (`\n`); empty lines are skipped. */
+/** Splits newline-delimited messages, skipping empty lines. */
 export function lineSplitter(): Splitter {
-  const rest = new Rest();
+  const rest = new PartialMessage();
   return {
     push(chunk) {
       const messages: Uint8Array[] = [];
@@ -34,9 +34,9 @@ export function lineSplitter(): Splitter {
   };
 }
 
-/** Each message after its length: four bytes, big-endian. */
+/** Splits messages that are prefixed with a 4-byte big-endian length. */
 export function frameSplitter(): Splitter {
-  const rest = new Rest();
+  const rest = new PartialMessage();
   return {
     push(chunk) {
       const bytes = rest.take(chunk);
@@ -56,8 +56,8 @@ export function frameSplitter(): Splitter {
   };
 }
 
-/** The start of a message whose end has not arrived. */
-class Rest {
+/** Buffers the bytes of an incomplete message. */
+class PartialMessage {
   #parts: Uint8Array[] = [];
   #length = 0;
 
@@ -78,12 +78,12 @@ class Rest {
   }
 }
 
-/** A JSON body; undefined for an empty one. Throws SyntaxError when it is not JSON. */
+/** Parses a JSON body, or returns undefined if it is empty. Throws SyntaxError if it is invalid. */
 export function parseJson(bytes: Uint8Array): unknown {
   return bytes.length === 0 ? undefined : JSON.parse(fromUtf8(bytes));
 }
 
-/** The chunks of a body, ended early when the consumer stops. */
+/** Yields a body's chunks, and cancels the body if the consumer stops early. */
 export async function* chunksOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator<Uint8Array> {
   if (body === null) return;
   const reader = body.getReader();
@@ -94,7 +94,7 @@ export async function* chunksOf(body: ReadableStream<Uint8Array> | null): AsyncG
       yield value ?? emptyBytes;
     }
   } finally {
-    // Not awaited: a source that never settles its cancel must not hang the consumer.
+    // Do not await this, because a source whose cancel never settles would hang the consumer.
     reader.cancel().catch(() => {});
   }
 }

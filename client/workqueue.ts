@@ -6,34 +6,33 @@ import { isUnexpected, stackOf } from "./object_failure.ts";
 import type { WorkQueueMetrics } from "./workqueue_metrics.ts";
 
 /**
- * Keys to be worked on. Invariants, as in client-go: a key is never worked on by two workers at once; a key added any
- * number of times before it is taken is taken once; a key added while it is worked on is taken again after `done`.
- * It hands out a bounded number of keys in one turn of the event loop, so work that never waits cannot starve I/O.
- * Bounded by the number of distinct keys, which are objects that exist or existed a moment ago.
+ * A work queue with client-go's guarantees: a key is processed by one worker at a time, pending duplicates are merged,
+ * and a key added during processing is requeued after `done`. It yields to the event loop periodically so that I/O is
+ * not starved. Its size is bounded by the number of distinct keys.
  */
 export interface WorkQueue<K> {
   add(key: K): void;
-  /** Adds the key after `delayMs`; of several waits for one key the earliest counts. */
+  /** Adds the key after `delayMs`. If it is already scheduled, the earlier time wins. */
   addAfter(key: K, delayMs: number): void;
   /** Adds the key after a delay that doubles with each call until `forget`. */
   addRateLimited(key: K): void;
   forget(key: K): void;
-  /** Calls of `addRateLimited` since the last `forget`. */
+  /** Returns the number of `addRateLimited` calls since the last `forget`. */
   requeues(key: K): number;
-  /** The next key, when there is one; undefined once the queue is shut down and empty. */
+  /** Waits for the next key. Resolves to undefined once the queue is shut down and empty. */
   get(): Promise<K | undefined>;
-  /** Must be called once for every key taken. */
+  /** Must be called once for each key returned by `get`. */
   done(key: K): void;
-  /** Keys that wait to be taken. */
+  /** The number of queued keys. */
   readonly length: number;
-  /** Nothing more is added; what waits may still be taken. */
+  /** Stops accepting keys. Those already queued can still be taken. */
   shutdown(): void;
 }
 
 export interface WorkQueueOptions {
   readonly baseDelayMs?: number;
   readonly maxDelayMs?: number;
-  /** Absent: nobody counts. */
+  /** If omitted, no metrics are recorded. */
   readonly metrics?: WorkQueueMetrics;
 }
 
@@ -62,7 +61,7 @@ class Queue<K> implements WorkQueue<K> {
   readonly #metrics: WorkQueueMetrics | undefined;
   /** Invariant: `#queue` holds exactly the keys of `#dirty` that are not in `#processing`. */
   readonly #queue = new Deque<K>();
-  /** When each was added, and when each was taken; monotonic. */
+  /** These two map each key to the monotonic time at which it was added or dequeued, respectively. */
   readonly #dirty = new Map<K, number>();
   readonly #processing = new Map<K, number>();
   readonly #waiters = new Deque<(key: K | undefined) => void>();
@@ -173,7 +172,7 @@ class Queue<K> implements WorkQueue<K> {
     }
   }
 
-  /** The timer starts half-way to the limit: workers that wait for I/O see it fire in time and are never held up. */
+  /** Starts the reset timer at half the limit, so that workers that yield for I/O are never throttled. */
   #countServed(): void {
     if (++this.#served !== limits.keysPerTurn / 2 || this.#down) return;
     this.#nextTurn = this.#timers.schedule(0, () => {

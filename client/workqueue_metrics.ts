@@ -1,25 +1,25 @@
 import type { Clock, Counter, Histogram, Metrics } from "../platform/mod.ts";
 import { exponentialBuckets } from "../platform/metrics.ts";
 
-/** Upstream's bounds: a microsecond to a quarter of an hour. */
+/** Upstream's histogram buckets, from a microsecond to about 17 minutes. */
 const buckets = exponentialBuckets(1e-6, 10, 10);
 
 /** The state of a queue, which is read when metrics are requested. */
 export interface QueueState {
   readonly length: number;
-  /** When the work under way was taken; milliseconds, monotonic. */
+  /** Returns the monotonic start times, in milliseconds, of the keys being processed. */
   startedAt(): Iterable<number>;
 }
 
-/** The workqueue_* series of one name. A queue that takes another's place (a new leadership) goes on with them. */
+/** The workqueue_* series for one name. They are reused when a queue is replaced after a leader change. */
 export interface WorkQueueMetrics {
   readonly adds: Pick<Counter, "add">;
   readonly retries: Pick<Counter, "add">;
-  /** Seconds from being added to being taken. */
+  /** The time that keys wait in the queue, in seconds. */
   readonly queued: Pick<Histogram, "observe">;
-  /** Seconds from being taken to being done. */
+  /** The time spent processing keys, in seconds. */
   readonly worked: Pick<Histogram, "observe">;
-  /** From now on this queue is shown. */
+  /** Sets the queue whose state the gauges report. */
   show(state: QueueState): void;
 }
 

@@ -10,7 +10,7 @@ import type { ResourceRequest } from "../request_info.ts";
 import { findKubelet, kubeletClient } from "./kubelet.ts";
 import { canPassUpgrade, passUpgrade } from "./upgrade.ts";
 
-/** Port-forward: the client's connection is the kubelet's, whatever is spoken on it. */
+/** Handles port-forward by proxying the upgraded connection to the kubelet, regardless of protocol. */
 export async function handlePortForward(
   registry: Objects & LongRunning,
   deps: ServerDeps,
@@ -32,7 +32,7 @@ export async function handlePortForward(
   return await passUpgrade(registry, exchange, client, url);
 }
 
-/** Joined by commas. @throws ApiError 400 */
+/** Validates the `ports` parameters and joins them with commas. @throws ApiError 400 */
 function portsOf(query: URLSearchParams): string {
   const ports = query.getAll("ports").flatMap((it) => it.split(","));
   for (const port of ports) {

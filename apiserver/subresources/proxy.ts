@@ -10,18 +10,14 @@ import type { ResourceRequest } from "../request_info.ts";
 import { findBackend } from "./proxy_backend.ts";
 import { canPassUpgrade, passUpgrade } from "./upgrade.ts";
 
-/**
- * These headers are never passed on: they concern one connection (RFC 9110 7.6.1), or authenticate the caller to this
- * server alone.
- */
+/** Headers that are not forwarded, such as hop-by-hop headers (RFC 9110 7.6.1) and credentials. */
 const dropped = new Set([
   ...["connection", "keep-alive", "proxy-authenticate", "proxy-authorization", "te", "trailer", "transfer-encoding"],
   ...["upgrade", "host", "content-length", "authorization", "accept-encoding"],
 ]);
 
 /**
- * `/proxy` of pods, services and nodes: the request, path and all, goes to the backend, its answer comes back. Upgrades
- * are passed on as bytes.
+ * Proxies a request for the `/proxy` subresource of a pod, service or node, including protocol upgrades.
  * @see kubernetes staging/src/k8s.io/apimachinery/pkg/util/proxy/upgradeaware.go
  */
 export async function handleProxy(
@@ -31,7 +27,7 @@ export async function handleProxy(
   request: ResourceRequest,
 ): Promise<Response> {
   const { method, headers } = exchange.request;
-  // So that relative links in what comes back lead below the proxy's own path.
+  // Redirect to add a trailing slash, so that relative links resolve under the proxy path.
   if (request.tail === "" && (method === "GET" || method === "HEAD")) {
     const location = `${exchange.url.pathname}/${exchange.url.search}`;
     return new Response(null, { status: 301, headers: { location } });
@@ -52,7 +48,7 @@ export async function handleProxy(
       redirect: "manual",
       ...(exchange.body.length === 0 ? {} : { body: exchange.body }),
     });
-    return passOn(answer, prefix, hold.release);
+    return relayResponse(answer, prefix, hold.release);
   } catch (error) {
     hold.release();
     if (error instanceof ApiError) throw error;
@@ -78,10 +74,10 @@ function requestHeaders({ request, context, url }: Exchange, prefix: string): He
   return headers;
 }
 
-function passOn(answer: Response, prefix: string, ended: () => void): Response {
+function relayResponse(answer: Response, prefix: string, ended: () => void): Response {
   const headers = new Headers();
   for (const [name, value] of answer.headers) if (!dropped.has(name)) headers.append(name, value);
-  // fetch() has undone it.
+  // fetch() has already decompressed the body.
   headers.delete("content-encoding");
   const location = headers.get("location");
   if (location !== null && location.startsWith("/")) headers.set("location", prefix + location);

@@ -11,18 +11,18 @@ import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { findKubelet, kubeletClient } from "./kubelet.ts";
 
-/** Where a proxied request goes. */
+/** The destination of a proxied request. */
 export interface Backend {
-  /** `http://127.0.1.4:8080` */
+  /** The base URL, such as `http://127.0.1.4:8080`. */
   readonly base: string;
   readonly client: HttpClient;
 }
 
-/** `[scheme:]name[:port]`, as one path segment. */
+/** A parsed `[scheme:]name[:port]` path segment. */
 interface Target {
   readonly scheme: "http" | "https";
   readonly name: string;
-  /** A number or a name; "" where none is given. */
+  /** The port number or name, or "" if omitted. */
   readonly port: string;
 }
 
@@ -93,7 +93,7 @@ function firstPort(pod: KubeObject): number | null {
   return null;
 }
 
-/** A ready endpoint of the service's port, any of them. */
+/** Returns the address of a random ready endpoint for the Service port. */
 async function serviceAddress(registry: ServiceLookup, namespace: string, { name, port }: Target): Promise<string> {
   const { object: service } = await readCurrent(registry, keyOf(registry.strategy(services), namespace, name));
   if (service === null) throw notFound(services, name);
@@ -113,7 +113,7 @@ async function serviceAddress(registry: ServiceLookup, namespace: string, { name
   return chosen;
 }
 
-/** @param slice an EndpointSlice as it is served */
+/** Returns `host:port` for each ready, non-simulated endpoint in an EndpointSlice. */
 function readyAddresses(registry: ServiceLookup, slice: unknown, portName: string): string[] {
   const port = items(dig(slice, "ports")).map(record).find((each) => text(each["name"]) === portName)?.["port"];
   if (typeof port !== "number") return [];

@@ -42,7 +42,7 @@ const printer: Printer = {
   ],
 };
 
-/** GET, PUT and PATCH of `/scale`: spec.replicas seen through autoscaling/v1 Scale. */
+/** Handles GET, PUT and PATCH of `/scale`, which exposes spec.replicas as an autoscaling/v1 Scale. */
 export async function handleScale(
   registry: Applying,
   exchange: Exchange,
@@ -98,7 +98,7 @@ function scaleViewOf(strategy: Strategy): SubresourceView {
   };
 }
 
-/** An applied Scale as an apply of the one field that it stands for, owned through the sub-resource. */
+/** Translates a server-side apply of a Scale into an apply of the parent's replicas field. */
 function applied(
   registry: Applying,
   exchange: Exchange,
@@ -120,7 +120,7 @@ function applied(
   return (current) => merged(registry, context, owned, current, config as KubeObject, force);
 }
 
-/** The Scale that the request wants, from the object as it is. */
+/** Returns a function that computes the requested Scale from the current object. */
 function readWanted(
   exchange: Exchange,
   context: WriteContext,
@@ -208,7 +208,7 @@ function scaleOf(object: KubeObject | Json, paths: ScalePaths | undefined): Json
   };
 }
 
-/** Go leaves a zero out. */
+/** Builds a Scale's spec, omitting zero replicas as Go's omitempty does. */
 function specOf(replicas: unknown): Json {
   return whole(replicas) === 0 ? {} : { replicas };
 }
@@ -226,7 +226,7 @@ function customScale(object: KubeObject | Json, paths: ScalePaths): Json {
   };
 }
 
-/** `a=b,c in (d,e)`: what a watcher of the scaled pods would ask for. */
+/** Formats the pod selector as a label selector string, such as `a=b,c in (d,e)`. */
 function selectorText(object: KubeObject | Json, selector: Json): string {
   // A ReplicationController's selector is a plain map of labels.
   const plain = dig(object, "kind") === "ReplicationController";

@@ -19,7 +19,7 @@ type Needs = Objects & { readonly clock: Clock; readonly random: Random; readonl
 
 const type = "io.k8s.api.authentication.v1.TokenRequest";
 const defaultSeconds = 3600;
-/** Every pod's token volume asks for this lifetime. Such a token lasts a year, for programs that read it only once. */
+/** Default token volumes request this lifetime. It is extended to a year for clients that never reload. */
 const mountedSeconds = 3607;
 const extendedSeconds = 365 * 86_400;
 const bindable = { Pod: pods, Secret: secrets, Node: nodes } as const;
@@ -30,11 +30,11 @@ interface Bound {
   readonly kind: "Pod" | "Secret" | "Node";
   readonly name: string;
   readonly uid: string;
-  /** For a pod: the node it runs on. */
+  /** The pod's node, if `kind` is Pod. */
   readonly node?: string;
 }
 
-/** POST serviceaccounts/NAME/token: a signed token for the account, perhaps bound to a pod (KEP-1205). */
+/** Handles POST serviceaccounts/NAME/token by issuing a token, optionally bound to an object (KEP-1205). */
 export async function handleToken(
   registry: Needs,
   exchange: Exchange,
@@ -159,7 +159,7 @@ async function boundTo(
   return kind === "Pod" ? { kind, name, uid, node: text(dig(object, "spec", "nodeName")) } : { kind, name, uid };
 }
 
-/** A kubelet gets tokens for pods on its own node alone, each bound to its pod by uid (NodeRestriction). */
+/** Restricts a kubelet to tokens that are bound by UID to pods on its own node (NodeRestriction). */
 function checkNodeMayAsk(exchange: Exchange, account: string, wanted: KubeObject, bound: Bound | undefined): void {
   const node = nodeOfUser(exchange.user);
   if (node === null) return;

@@ -11,9 +11,9 @@ const closeChannel = 255;
 export type StreamType = typeof streamTypes[number];
 
 /**
- * Joins a WebSocket of v5.channel.k8s.io to a kubelet's SPDY streams of v4 (KEP-4006). A runtime without v5 cannot be
- * told over a WebSocket that stdin has ended, which `kubectl cp` depends on.
- * @param wanted besides the error stream
+ * Bridges a v5.channel.k8s.io WebSocket to a kubelet's v4 SPDY streams (KEP-4006). A v4 WebSocket cannot signal the end
+ * of stdin, which `kubectl cp` needs.
+ * @param wanted the streams to open besides the error stream
  */
 export async function translateStreams(
   client: ServerWebSocket,

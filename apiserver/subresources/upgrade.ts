@@ -9,19 +9,19 @@ import type { LongRunning } from "../long_running.ts";
 import { kubeletDeadline, kubeletFailure } from "./kubelet.ts";
 import { type StreamType, translateStreams } from "./translate.ts";
 
-/** Whether this request's connection and this client can carry an upgrade's bytes through. */
+/** Returns whether both the incoming connection and the backend client support raw upgrades. */
 export function canPassUpgrade(exchange: Exchange, client: HttpClient): boolean {
   return exchange.context.upgradeBytes !== undefined && client.upgrade !== undefined;
 }
 
 const handshake = ["upgrade", "sec-websocket-key", "sec-websocket-version", "sec-websocket-protocol"];
 const forwarded = [...handshake, "x-stream-protocol-version"];
-const answered = ["upgrade", "connection", "sec-websocket-accept", "sec-websocket-protocol"];
-const returned = [...answered, "x-stream-protocol-version"];
+const handshakeResponse = ["upgrade", "connection", "sec-websocket-accept", "sec-websocket-protocol"];
+const returned = [...handshakeResponse, "x-stream-protocol-version"];
 
 const spdyHandshake = { upgrade: "SPDY/3.1", "x-stream-protocol-version": "v4.channel.k8s.io" };
 
-function only(headers: Headers, names: readonly string[]): Headers {
+function pickHeaders(headers: Headers, names: readonly string[]): Headers {
   const picked = new Headers();
   for (const name of names) {
     const value = headers.get(name);
@@ -31,10 +31,10 @@ function only(headers: Headers, names: readonly string[]): Headers {
 }
 
 /**
- * Joins the client's connection to a backend that is asked for the same upgrade: whatever they speak then, SPDY or a
- * WebSocket, is theirs. A backend that refuses is an error while the client can still be told.
- * @param options.more headers for the backend besides those of the handshake
- * @param options.translate for a backend that refuses the client's WebSocket protocol: the streams to open by SPDY
+ * Forwards an upgrade request (SPDY or WebSocket) to a backend and splices the two connections. The backend is
+ * contacted first, so that its rejection can be returned as an HTTP error.
+ * @param options.more extra headers for the backend
+ * @param options.translate the streams to open over SPDY if the backend rejects the WebSocket subprotocol
  * @throws ApiError
  */
 export async function passUpgrade(
@@ -46,15 +46,15 @@ export async function passUpgrade(
 ): Promise<Response> {
   const { upgradeBytes } = exchange.context;
   if (upgradeBytes === undefined || client.upgrade === undefined) throw internal("this connection cannot be upgraded");
-  const headers = only(exchange.request.headers, forwarded);
+  const headers = pickHeaders(exchange.request.headers, forwarded);
   for (const [name, value] of more) headers.set(name, value);
   dropWebSocketToken(headers);
   const hold = holdLongRunning(registry);
   try {
-    let answer = await ask(registry, client, url, exchange.request.method, headers);
-    // 403 is what Go's WebSocket server answers to sub-protocols that it does not know.
+    let answer = await requestUpgrade(registry, client, url, exchange.request.method, headers);
+    // Go's WebSocket server responds with 403 to unsupported subprotocols.
     const streams = answer.status === 403 ? translate : undefined;
-    if (streams !== undefined) answer = await ask(registry, client, url, "POST", new Headers(spdyHandshake));
+    if (streams !== undefined) answer = await requestUpgrade(registry, client, url, "POST", new Headers(spdyHandshake));
     if (answer.connection === null) {
       throw await kubeletFailure(new Response(answer.text, { status: Math.max(200, answer.status) }));
     }
@@ -63,7 +63,7 @@ export async function passUpgrade(
       void translateStreams(new ServerWebSocket(connection), answer.connection, streams).finally(hold.release);
       return response;
     }
-    const { response, connection } = upgradeBytes(only(answer.headers, returned));
+    const { response, connection } = upgradeBytes(pickHeaders(answer.headers, returned));
     const options = { bufferBytes: limits.spliceBytes, until: "either" } as const;
     void splice(connection, answer.connection, options).finally(hold.release);
     return response;
@@ -73,7 +73,7 @@ export async function passUpgrade(
   }
 }
 
-async function ask(
+async function requestUpgrade(
   registry: LongRunning,
   client: HttpClient,
   url: string,

@@ -16,7 +16,7 @@ export interface Table {
   /** `meta.k8s.io/v1` or `/v1beta1`. */
   readonly apiVersion: string;
   readonly metadata: Json;
-  /** Left out on the later events of a watch. */
+  /** Sent only in the first event of a watch. */
   readonly columnDefinitions?: readonly Column[];
   readonly rows: readonly TableRow[];
 }
@@ -42,7 +42,7 @@ function rowObject(object: Json, options: TableOptions): Json {
   return options.include === "Object" ? object : partialMetadata(object, options.apiVersion);
 }
 
-/** @param apiVersion of meta.k8s.io */
+/** Reduces an object to PartialObjectMetadata. `apiVersion` is a version of meta.k8s.io. */
 export function partialMetadata(object: Json, apiVersion: string): Json {
   return { kind: "PartialObjectMetadata", apiVersion, metadata: record(object["metadata"]) };
 }

@@ -5,34 +5,34 @@ import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import { encodeAtRest, headOf, isCanonical, parseObject, respliceRevision, spliceRevision } from "./splice.ts";
 
-/** A resource as the caches need it: where it is stored, and which fields can be selected. */
+/** Describes a resource's storage location and selectable fields for the watch cache. */
 export interface StoredResource {
   readonly info: ResourceInfo;
-  /** `/registry/pods/`: with the trailing slash. */
+  /** The key prefix with its trailing slash, such as `/registry/pods/`. */
   readonly prefix: string;
   readonly head: Uint8Array;
   /** Field selector keys and their values, besides metadata.name and metadata.namespace. */
   readonly fields: (object: KubeObject) => Readonly<Record<string, string>>;
-  /** Absent: what is stored is what is served. */
+  /** Set if the stored form differs from the served form. */
   readonly form?: StoredForm;
 }
 
 /**
- * Where what is stored differs from what is served: custom resources, by version, by pruning and by defaults; built-in
- * ones that show another's objects.
+ * Maps between stored and served objects, for custom resources (versions, pruning, defaults) and for built-in kinds
+ * that are stored as another kind.
  */
 export interface StoredForm {
   /** The version that is stored. */
   readonly info: ResourceInfo;
-  /** May change what it is given; leaves what only `conversion` can read as it is. */
+  /** Converts a stored object, possibly in place. Objects that need `conversion` are returned unchanged. */
   read(stored: KubeObject): KubeObject;
-  /** Absent: what is stored differs from what is served in its apiVersion alone. Leaves what it is given as it is. */
+  /** Returns the stored form without modifying `served`. If undefined, only the apiVersion differs. */
   write?(served: KubeObject): KubeObject;
-  /** Absent: `read` reads everything. */
+  /** Set if some versions need a conversion webhook. */
   readonly conversion?: Conversion;
 }
 
-/** Converts between the stored and the served version where that takes a webhook. All calls may throw ApiError. */
+/** Converts between stored and served versions through a webhook. Any method may throw ApiError. */
 export interface Conversion {
   isForeign(stored: KubeObject): boolean;
   /** Returns a stored value in the served version. */
@@ -52,7 +52,7 @@ export function storedResource(
   return { info, prefix, head: headOf(info), fields, ...(form === undefined ? {} : { form }) };
 }
 
-/** Bytes at rest as the object that is served, without resourceVersion. */
+/** Decodes stored bytes into the served object, without a resourceVersion. */
 export function readStored(resource: Pick<StoredResource, "form">, stored: Uint8Array): KubeObject {
   const object = parseObject(stored) as KubeObject;
   return resource.form === undefined ? object : resource.form.read(object);
@@ -64,7 +64,7 @@ export function storedBytes(resource: Pick<StoredResource, "info" | "form">, obj
   return encodeAtRest(form?.info ?? info, form?.write?.(object) ?? object);
 }
 
-/** Bytes at rest as they are served, with resourceVersion. */
+/** Converts stored bytes to the served JSON, including the resourceVersion. */
 function servedBytes(
   resource: Omit<StoredResource, "fields" | "prefix">,
   stored: Uint8Array,
@@ -76,7 +76,7 @@ function servedBytes(
   return spliceRevision(info, head, bytes, revision, pool);
 }
 
-/** The same for one answer, also where it takes a conversion. */
+/** Like `servedBytes`, but for a single response, and calling the conversion webhook if needed. */
 export function convertedBytes(
   resource: StoredResource,
   stored: Uint8Array,
@@ -93,23 +93,23 @@ export function convertedBytes(
 export interface CachedObject {
   /** Store key. */
   readonly key: string;
-  /** "" when not namespaced. */
+  /** Empty for cluster-scoped objects. */
   readonly namespace: string;
   readonly name: string;
   readonly revision: number;
   /** JSON with resourceVersion. */
   readonly bytes: Uint8Array<ArrayBuffer>;
-  /** True: `bytes` are those at rest, of another version; {@linkcode Conversion} makes of it what is served. */
+  /** Whether `bytes` are in another stored version and still need a {@linkcode Conversion}. */
   readonly foreign?: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly fields: Readonly<Record<string, string>>;
-  /** `spec.nodeName`, by which every change of a pod finds its kubelet: read without parsing the object. */
+  /** `spec.nodeName`, read without a full parse because every pod event is routed by it. */
   readonly nodeName: string;
-  /** `status.phase`, by which schedulers select: read the same way. */
+  /** `status.phase`, read without a full parse because schedulers select on it. */
   readonly phase: string;
   /**
-   * The object itself, read-only, kept once somebody has asked: for the few that every request consults (a Namespace, a
-   * ServiceAccount), never for what there are many of. {@linkcode parseCached} gives a copy to change.
+   * The parsed object, cached on first access. Use it only for few, frequently read objects such as Namespaces.
+   * {@linkcode parseCached} returns a mutable copy.
    */
   readonly parsed: Readonly<KubeObject>;
 }
@@ -120,8 +120,8 @@ const labelsPath = ["metadata", "labels"];
 const noLabels: Readonly<Record<string, string>> = Object.freeze({});
 
 /**
- * Read when a selector first asks, and then only what it asks for is kept: most changes of most resources (Events,
- * Leases) are never selected by anything but their name, and parsing is the dearest part of a change.
+ * A CachedObject that extracts each field on first use. Parsing is the main cost of an event, and most objects (Events,
+ * Leases) are only ever selected by name.
  */
 class LazyObject implements CachedObject {
   readonly key: string;
@@ -185,10 +185,7 @@ class LazyObject implements CachedObject {
   }
 }
 
-/**
- * @param stored bytes at rest, without resourceVersion
- * @throws SyntaxError, TypeError for a value that is no object
- */
+/** Creates a cache entry from stored bytes. @throws SyntaxError or TypeError if they are not an object */
 export function cachedObject(
   resource: StoredResource,
   key: string,
@@ -197,12 +194,12 @@ export function cachedObject(
 ): CachedObject {
   if (resource.form?.conversion !== undefined) return convertible(resource, key, stored, revision);
   if (resource.form?.write !== undefined) {
-    // A second face of what is served under another resource too: few ask for it, so it is made when somebody does.
+    // This resource is a rarely read view of another one, so convert the bytes lazily.
     const kept = new Uint8Array(stored);
     return new LazyObject(resource, key, revision, () => servedBytes(resource, kept, revision));
   }
   const object = new LazyObject(resource, key, revision, servedBytes(resource, stored, revision));
-  // An object that this server did not write may hold anything, so it is parsed now, where a failure is expected.
+  // Non-canonical bytes may be invalid, so parse them now, while the caller handles errors.
   if (resource.form === undefined && !isCanonical(resource.head, stored)) void object.fields;
   return object;
 }
@@ -214,7 +211,7 @@ function convertible(resource: StoredResource, key: string, stored: Uint8Array, 
     : servedObject(resource, key, object, revision);
 }
 
-/** @param object as it is served */
+/** Creates a cache entry from an object that is already in the served version. */
 export function servedObject(
   resource: StoredResource,
   key: string,
@@ -225,7 +222,7 @@ export function servedObject(
   return new LazyObject(resource, key, revision, spliceRevision(info, head, encodeAtRest(info, object), revision));
 }
 
-/** The same content under another resourceVersion: what a DELETED change carries. */
+/** Returns a copy of the entry with another resourceVersion, as needed for a DELETED event. */
 export function atRevision(resource: StoredResource, object: CachedObject, revision: number): CachedObject {
   return new LazyObject(resource, object.key, revision, respliceRevision(resource.head, object.bytes, revision));
 }
@@ -244,7 +241,7 @@ const opening: Readonly<Record<ChangeType, Uint8Array>> = {
 };
 const closing = utf8("}\n");
 
-/** One line of a JSON watch. */
+/** Builds one line of a JSON watch stream. */
 export function jsonFrame(type: ChangeType, ...object: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   return concatBytes([opening[type], ...object, closing]);
 }

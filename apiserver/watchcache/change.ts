@@ -3,10 +3,7 @@ import { atRevision, type CachedObject, type ChangeType, type StoredResource } f
 /** Turns an object into one frame of a watch body. */
 export type FrameEncoder = (type: ChangeType, object: CachedObject) => Uint8Array<ArrayBuffer>;
 
-/**
- * One change of one key. Frames are made when the first watcher of that encoding needs them and then shared by all:
- * what an event costs does not grow with the number of its watchers.
- */
+/** A change to one key. Its frames are encoded on first use and shared by all watchers with that encoding. */
 export class Change {
   readonly revision: number;
   readonly object: CachedObject | null;
@@ -15,7 +12,7 @@ export class Change {
   readonly size: number;
   readonly #resource: StoredResource;
   #last: CachedObject | undefined;
-  /** A few at most. */
+  /** The cached frames. There are only a few, so a linear search suffices. */
   #frames: { readonly sharedAs: string; readonly type: ChangeType; readonly frame: Uint8Array<ArrayBuffer> }[] | null =
     null;
 
@@ -33,7 +30,10 @@ export class Change {
     this.size = size;
   }
 
-  /** How a watcher sees the change whose selectors `matches` stands for; null: not at all. Entering is ADDED, leaving DELETED. */
+  /**
+   * Returns the event type for a watcher's selector, or null to skip the change. An object that starts matching is
+   * ADDED, and one that stops matching is DELETED.
+   */
   typeFor(matches: (object: CachedObject) => boolean): ChangeType | null {
     const was = this.previous !== null && matches(this.previous);
     const is = this.object !== null && matches(this.object);
@@ -41,7 +41,7 @@ export class Change {
     return was ? "DELETED" : null;
   }
 
-  /** Returns the object of the change: the new one, or for DELETED the last state under the revision of the change. */
+  /** Returns the event's object: the new state, or for DELETED the old state at this change's revision. */
   subject(type: ChangeType): CachedObject | null {
     if (type !== "DELETED") return this.object;
     if (this.previous === null) return null;
@@ -49,7 +49,7 @@ export class Change {
     return this.#last;
   }
 
-  /** @param sharedAs frames under one name are encoded once; undefined: never shared */
+  /** Encodes the event. Frames are cached under the key `sharedAs`, unless it is undefined. */
   frame(type: ChangeType, encode: FrameEncoder, sharedAs: string | undefined): Uint8Array<ArrayBuffer> | null {
     const subject = this.subject(type);
     if (subject === null) return null;
@@ -60,7 +60,7 @@ export class Change {
     return frame;
   }
 
-  /** Gives back the memory of shared frames; they are made again when a late watcher needs them. */
+  /** Frees the cached frames. They are re-encoded if a later watcher needs them. */
   dropFrames(): void {
     this.#frames = null;
     this.#last = undefined;

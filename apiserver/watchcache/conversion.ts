@@ -4,17 +4,17 @@ import { encodeAtRest, parseObject } from "./splice.ts";
 
 /** Converts objects between versions where that needs a conversion webhook. */
 export interface Converter {
-  /** Whether what is stored is of another version than what is served. */
+  /** Returns whether the stored object's version differs from the served version. */
   isForeign(stored: KubeObject): boolean;
-  /** Foreign objects as they are served; keeps their order. @throws ApiError */
+  /** Converts stored objects to the served version, preserving their order. @throws ApiError */
   toServed(stored: readonly KubeObject[]): Promise<KubeObject[]>;
   /** @throws ApiError */
   toStored(served: KubeObject): Promise<KubeObject>;
 }
 
 /**
- * Converts what is read, when it is read: a cache holds foreign objects as they are stored, so it never waits for a
- * webhook, and a resource that nobody reads costs none. What was converted is kept as long as what it was made from.
+ * Converts objects on read, so that the cache never blocks on a webhook and unread resources cause no calls. Each
+ * result is cached for the lifetime of its source object.
  */
 export class LazyConversion implements Conversion {
   readonly #converter: Converter;
@@ -38,13 +38,13 @@ export class LazyConversion implements Conversion {
     return encodeAtRest(resource.form?.info ?? resource.info, await this.#converter.toStored(served));
   }
 
-  /** Sends one request for all objects that no earlier call has asked for. */
+  /** Converts, in one batch, the objects that are not yet converted or being converted. */
   async objects(resource: StoredResource, objects: readonly CachedObject[]): Promise<CachedObject[]> {
     const missing = objects.filter((object) => object.foreign === true && !this.#objects.has(object));
     if (missing.length > 0) {
       const batch = this.#convert(resource, missing);
       for (const [index, object] of missing.entries()) {
-        // As many come back as were sent.
+        // The converter returns exactly one object per input.
         this.#objects.set(object, batch.then((all) => all[index] as CachedObject));
       }
       batch.catch(() => {
@@ -61,7 +61,7 @@ export class LazyConversion implements Conversion {
   }
 }
 
-/** `objects` of a cache as they are served; at once where nothing has to be converted. */
+/** Returns cached objects in the served version, synchronously if the resource has no conversion. */
 export function convertedAll(
   resource: StoredResource,
   objects: readonly CachedObject[],

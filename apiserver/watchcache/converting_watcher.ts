@@ -9,17 +9,17 @@ import { Watcher, type WatcherOptions } from "./watcher.ts";
 export interface ConvertingOptions extends WatcherOptions {
   readonly resource: StoredResource;
   readonly conversion: Conversion;
-  /** The last frame of a watch whose objects cannot be converted. */
+  /** Encodes the ERROR frame that ends the watch when a conversion fails. */
   readonly error: (error: ApiError) => Uint8Array<ArrayBuffer>;
 }
 
 /**
- * A watcher before which every object is converted, in order: what comes while a conversion is under way waits for it.
- * A conversion that fails ends the watch with its error. Invariant: at most one step runs at a time.
+ * A watcher that converts each object before sending it. Events are processed one at a time, in order, and a failed
+ * conversion ends the watch with an error.
  */
 export class ConvertingWatcher implements Subscriber {
   readonly trigger: string | null;
-  /** The initial objects are converted. @throws ApiError */
+  /** Resolves when the initial objects are converted. Rejects with ApiError. */
   readonly ready: Promise<void>;
   readonly #options: ConvertingOptions;
   #inner: Watcher | null = null;
@@ -34,7 +34,7 @@ export class ConvertingWatcher implements Subscriber {
     this.#mutex.run(() => this.ready).catch(() => {}); // The caller handles a failure of `ready`.
   }
 
-  /** @throws TypeError before `ready` */
+  /** @throws TypeError if accessed before `ready` resolves */
   get body(): Watcher["body"] {
     if (this.#inner === null) throw new TypeError("the watch has not begun");
     return this.#inner.body;
@@ -78,7 +78,7 @@ export class ConvertingWatcher implements Subscriber {
   #queue(step: (inner: Watcher) => void | Promise<void>): void {
     if (this.ended) return;
     if (++this.#waiting > limits.watcherPendingEvents) {
-      // Too slow: the client resumes from what it saw.
+      // The backlog is too long. End the watch, and the client resumes from its last event.
       this.#ended = true;
       if (this.#inner === null) this.#finish();
       else this.#inner.end();
@@ -97,7 +97,7 @@ export class ConvertingWatcher implements Subscriber {
     });
   }
 
-  /** It never began. */
+  /** Ends a watch whose inner watcher was never created. */
   #finish(): void {
     this.#ended = true;
     this.#options.onEnd("server");
@@ -106,7 +106,7 @@ export class ConvertingWatcher implements Subscriber {
 
 const convertedChanges = new WeakMap<Change, Promise<Change>>();
 
-/** Converts a change once for all watchers of its cache. After a failure the next watcher tries again. */
+/** Converts a change once for all watchers. A failure is not cached, so the next watcher retries. */
 function convertedChange(conversion: Conversion, resource: StoredResource, change: Change): Promise<Change> {
   let converted = convertedChanges.get(change);
   if (converted === undefined) {

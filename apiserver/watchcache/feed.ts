@@ -22,8 +22,8 @@ interface Waiter {
 }
 
 /**
- * The one store watch of an apiserver. Loads everything under `/registry/` as of one revision, then feeds every cache
- * from a single watch, resumed at the next revision whenever a store member goes away; watchers never notice.
+ * Loads `/registry/` at one revision, then feeds all caches from a single store watch. If a store member fails, the
+ * watch resumes at the next revision without affecting clients.
  */
 export class StoreFeed {
   readonly #store: Store;
@@ -32,12 +32,12 @@ export class StoreFeed {
   readonly #log: Log;
   readonly #bySegment = new Map<string, ResourceCache[]>();
   readonly #caches = new Set<ResourceCache>();
-  /** Caches that were added and are not loaded yet, with the changes that came meanwhile. */
+  /** Caches that are still loading, with the changes buffered for them. */
   readonly #adding = new Map<ResourceCache, PendingChange[]>();
   #revision = 0;
   #loaded = false;
   #watch: Watch | null = null;
-  /** Tells callbacks of an abandoned watch from those of the present one. */
+  /** A generation counter, used to ignore callbacks from an abandoned watch. */
   #attempt = 0;
   #retries = 0;
   #retry: Timer | null = null;
@@ -59,7 +59,7 @@ export class StoreFeed {
     this.#firstLoad = new Promise((resolve) => this.#onLoaded = resolve);
   }
 
-  /** Resolves when the caches hold the store's state as of now. */
+  /** Resolves when the initial load is complete. */
   async start(): Promise<void> {
     this.#reload();
     await this.#firstLoad;
@@ -74,7 +74,7 @@ export class StoreFeed {
     return this.#loaded && this.#watch !== null;
   }
 
-  /** False when the caches did not reach `revision` in time. */
+  /** Waits for the caches to reach `revision`. Resolves to false on timeout. */
   waitUntil(revision: number, timeoutMs: number): Promise<boolean> {
     if (this.#loaded && this.#revision >= revision) return Promise.resolve(true);
     return new Promise((resolve) => {
@@ -92,15 +92,15 @@ export class StoreFeed {
   }
 
   /**
-   * Feeds one more cache; resolves when it holds the store's state, and the feed has come as far. Several caches may
-   * hold the same keys, each in its own form.
+   * Adds a cache, and resolves when it is loaded and the feed has reached its revision. Several caches may cover the
+   * same keys in different versions.
    */
   async add(cache: ResourceCache): Promise<void> {
     const pending: PendingChange[] = [];
     this.#connect(cache);
     this.#adding.set(cache, pending);
     let retries = 0;
-    // A reload loads every cache there is, this one too.
+    // A full reload also loads this cache and clears `#adding`, which ends the loop.
     while (this.#adding.get(cache) === pending && !this.#stopped) {
       try {
         const revision = await this.#loadOne(cache);
@@ -118,7 +118,7 @@ export class StoreFeed {
     }
   }
 
-  /** Ends the cache's watches and forgets it. */
+  /** Stops feeding the cache and ends its watches. */
   remove(cache: ResourceCache): void {
     this.#caches.delete(cache);
     this.#adding.delete(cache);
@@ -181,11 +181,11 @@ export class StoreFeed {
     }, (error: unknown) => {
       if (attempt !== this.#attempt) return;
       this.#log.warn("Cannot load the watch cache", { error: String(error) });
-      this.#again(() => this.#reload());
+      this.#scheduleRetry(() => this.#reload());
     });
   }
 
-  /** Loads some way back of the present, so that the watch that follows fills the rings with history. */
+  /** Loads at a past revision, so that the subsequent watch fills the ring buffers with history. */
   async #load(attempt: number): Promise<number> {
     const status = await this.#store.status();
     const back = Math.max(status.compactRevision, status.revision - limits.ringRevisions, 1);
@@ -252,7 +252,7 @@ export class StoreFeed {
         },
       },
     );
-    // A watch may fail before `watch` has returned it.
+    // The watch may have failed synchronously, before `watch` returned.
     if (attempt !== this.#attempt) this.#watch = null;
   }
 
@@ -266,10 +266,10 @@ export class StoreFeed {
       return;
     }
     this.#log.info("The store watch ended: resuming", { revision: this.#revision, error: error?.message ?? "" });
-    this.#again(() => this.#open());
+    this.#scheduleRetry(() => this.#open());
   }
 
-  #again(fn: () => void): void {
+  #scheduleRetry(fn: () => void): void {
     if (this.#stopped) return;
     this.#retry?.cancel();
     const pauseMs = backoffMs(limits.rewatch, this.#retries++) * (0.5 + this.#random.next() / 2);
@@ -278,7 +278,7 @@ export class StoreFeed {
 
   #apply(events: readonly StoreEvent[], revision: number): void {
     for (const event of events) {
-      // A resumed watch may repeat nothing, but a broken peer could: a change is applied once.
+      // Skip duplicates. A resumed watch should not repeat events, but a faulty store could.
       if (event.kv.modRevision <= this.#revision) continue;
       const key = fromUtf8(event.kv.key);
       for (const cache of this.#route(key)) {
@@ -290,7 +290,7 @@ export class StoreFeed {
     this.#advance(revision);
   }
 
-  /** One value that cannot be read must not stop the feed of all resources. */
+  /** Runs `fn`, marking the key unreadable on a decode error so that one bad value cannot stop the feed. */
   #tolerate(cache: ResourceCache, key: string, fn: () => void): void {
     try {
       fn();
@@ -320,7 +320,7 @@ export class StoreFeed {
     }
   }
 
-  /** Revisions written outside `/registry/` bring no event: only the store can say that nothing is missing. */
+  /** Polls for progress notifications, since writes outside `/registry/` advance the revision without events. */
   #askProgress(): void {
     if (this.#poll !== null || this.#stopped) return;
     this.#watch?.requestProgress();
@@ -331,7 +331,7 @@ export class StoreFeed {
     });
   }
 
-  /** Services and Endpoints share a first segment, as do the custom resources of one group and their versions. */
+  /** Returns the caches for a key. A first segment can be shared, e.g. by Services and Endpoints, or by a group. */
   #route(key: string): readonly ResourceCache[] {
     const sharing = this.#bySegment.get(segmentOf(key));
     if (sharing === undefined) return nowhere;

@@ -5,32 +5,30 @@ import { limits } from "../limits.ts";
 type Time = Pick<Platform, "clock" | "timers">;
 
 /**
- * Says when watchers write. The first change after a quiet time goes out in its own turn; what follows within a period
- * waits for the end of that time and leaves together. A write costs the same whatever it holds (TLS record, chunk,
- * system call, and the same again at the reader), so a busy server spends it on several changes at once, and an idle one
- * adds nothing to any latency. The more watchers wrote the last time, the longer the next period: writing takes a
- * bounded part of the time. Periods that follow one another without a quiet one double, up to `busyMs`.
+ * Schedules watcher flushes. The first event after an idle period is sent immediately; later ones are batched until the
+ * period ends, because each write has a fixed cost (TLS record, system call). The period grows with the number of
+ * watchers flushed, and doubles under continuous load up to `busyMs`.
  */
 export class FlushPacer {
   readonly #time: Time;
   readonly #periodMs: number;
   readonly #busyMs: number;
   readonly #creditMs: number;
-  /** Periods since the last quiet one. */
+  /** The number of consecutive busy periods. */
   #streak = 0;
-  /** The end of the running period. A timer is set only when somebody waits for it: each is a wake-up. */
+  /** The end of the current period. To avoid wake-ups, a timer is set only when a flush is pending. */
   #freeAt = -Infinity;
   #waiting = new Set<() => void>();
   #scheduled = false;
   #timer: Timer | null = null;
   #stopped = false;
-  /** The frames that the last watcher with several of them wrote. They are dropped at the end of each round. */
+  /** The most recently concatenated frames and their result. Cleared after each round. */
   #lastParts: readonly Uint8Array<ArrayBuffer>[] = [];
   #lastJoined = new Uint8Array(0);
 
   /**
-   * @param periodMs 0: everything leaves in its own turn
-   * @param creditMs so much of a quiet time counts towards the next periods: a few changes in a row do not wait
+   * @param periodMs the base period; 0 disables batching
+   * @param creditMs how much idle time is credited to later periods, so that a short burst is not delayed
    */
   constructor(time: Time, periodMs: number, { busyMs = periodMs, creditMs = 0 } = {}) {
     this.#time = time;
@@ -39,7 +37,7 @@ export class FlushPacer {
     this.#creditMs = creditMs;
   }
 
-  /** Runs `flush` once: in this turn's microtasks, or at the end of the running period. */
+  /** Schedules `flush` in a microtask, or at the end of the current period if one is running. */
   request(flush: () => void): void {
     this.#waiting.add(flush);
     if (this.#timer !== null || this.#scheduled) return;
@@ -58,7 +56,7 @@ export class FlushPacer {
     });
   }
 
-  /** One chunk. Watchers that write one after the other mostly write the same frames, and then share the chunk too. */
+  /** Concatenates frames. The last result is reused, since consecutive watchers often send the same frames. */
   joined(parts: readonly Uint8Array<ArrayBuffer>[]): Uint8Array<ArrayBuffer> {
     const [first] = parts;
     if (parts.length === 1 && first !== undefined) return first;
@@ -68,7 +66,7 @@ export class FlushPacer {
     return this.#lastJoined = concatBytes(parts);
   }
 
-  /** Flushes all waiting changes now, and makes later ones leave at once. */
+  /** Flushes all pending events and disables batching. */
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
@@ -76,7 +74,7 @@ export class FlushPacer {
     this.#run();
   }
 
-  /** Begins a period, before those who wait write: a flush may ask for the next one. */
+  /** Starts a new period and then runs the flushes, in that order because a flush may request another. */
   #begin(streak: number, creditMs: number): void {
     this.#streak = streak;
     if (this.#periodMs > 0) {
@@ -96,45 +94,42 @@ export class FlushPacer {
   }
 }
 
-/** 2 to the power of it exceeds every ratio of two periods. */
+/** Caps the doubling exponent. 2 ** 16 exceeds any ratio of `busyMs` to `periodMs`. */
 const streakMax = 16;
 
-/** A pacer for each patience: watchers that can wait longer write more seldom, and none of them holds another up. */
+/** Holds one pacer per batching delay, so that watchers that tolerate delay do not slow down the others. */
 export class WatchPacers {
-  readonly #patient: readonly { readonly periodMs: number; readonly pacer: FlushPacer }[];
+  readonly #delayedPacers: readonly { readonly periodMs: number; readonly pacer: FlushPacer }[];
   readonly #prompt: FlushPacer;
-  readonly #unsaid: FlushPacer;
+  readonly #defaultPacer: FlushPacer;
 
-  /** @param promptMs the shortest period; 0: everything leaves in its own turn, whatever patience there is */
+  /** @param promptMs the shortest period; 0 disables batching for all watchers */
   constructor(time: Time, promptMs: number) {
     const creditMs = promptMs * limits.watchFlushesSaved;
     this.#prompt = new FlushPacer(time, promptMs, { creditMs });
-    this.#unsaid = promptMs === 0
+    this.#defaultPacer = promptMs === 0
       ? this.#prompt
       : new FlushPacer(time, promptMs, { busyMs: limits.watchFlushMsBusy, creditMs });
-    this.#patient = promptMs === 0
+    this.#delayedPacers = promptMs === 0
       ? []
       : limits.watchGatherMs.map((periodMs) => ({ periodMs, pacer: new FlushPacer(time, periodMs) }));
   }
 
-  /** The slowest that does not make a watcher wait longer than it said. @param gatherMs null: it said nothing */
+  /** Returns the pacer with the longest period within `gatherMs`, or the default pacer for null. */
   of(gatherMs: number | null): FlushPacer {
-    if (gatherMs === null) return this.#unsaid;
-    const fitting = this.#patient.filter(({ periodMs }) => periodMs <= gatherMs);
+    if (gatherMs === null) return this.#defaultPacer;
+    const fitting = this.#delayedPacers.filter(({ periodMs }) => periodMs <= gatherMs);
     return fitting.at(-1)?.pacer ?? this.#prompt;
   }
 
   stop(): void {
     this.#prompt.stop();
-    this.#unsaid.stop();
-    for (const { pacer } of this.#patient) pacer.stop();
+    this.#defaultPacer.stop();
+    for (const { pacer } of this.#delayedPacers) pacer.stop();
   }
 }
 
-/**
- * Reads a watch's `Prefer: gather=MS` (RFC 7240; a server that does not know it ignores it). It returns the
- * milliseconds for which changes may be held to leave together, or null if the header is absent or invalid.
- */
+/** Parses the batching delay from `Prefer: gather=MS` (RFC 7240). Returns null if it is absent or invalid. */
 export function preferredGatherMs(prefer: string | null): number | null {
   const digits = prefer === null ? undefined : /(?:^|[,;\s])gather=(\d{1,6})(?=$|[,;\s])/i.exec(prefer)?.[1];
   return digits === undefined ? null : Number(digits);

@@ -4,8 +4,8 @@ import type { Store } from "../../store/types.ts";
 const probe = utf8("/registry/health");
 
 /**
- * "What is the store's revision now?", linearizable. Requests that arrive while a question is under way share the next
- * one: the answer must come from after each of them asked.
+ * Reads the store's current revision linearizably. Callers that arrive during a read share the next one, because the
+ * read must start after their request.
  */
 export class ReadGate {
   readonly #ask: () => Promise<number>;

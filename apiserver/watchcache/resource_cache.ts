@@ -7,24 +7,21 @@ import { type CachedObject, cachedObject, type StoredResource } from "./cached.t
 import { Change } from "./change.ts";
 import { SortedMap } from "./sorted_map.ts";
 
-/**
- * A receiver of a resource's changes. `trigger` narrows them by one field, so that 5,000 kubelets do not each see every
- * pod.
- */
+/** Receives a resource's changes. `trigger` indexes it by one field, so kubelets are not offered every pod. */
 export interface Subscriber {
-  /** `spec.nodeName=n1`, `namespace=ns`, `name=ns/n`; null: every change. */
+  /** An index key such as `spec.nodeName=n1`, `namespace=ns` or `name=ns/n`, or null for all changes. */
   readonly trigger: string | null;
   offer(change: Change): void;
-  /** Everything up to `revision` was offered; a chance to send a bookmark. */
+  /** Called when all changes up to `revision` have been offered, so that a bookmark can be sent. */
   bookmark(revision: number): void;
-  /** Ends the watch if its client has read nothing since the last call, although there was something to read. */
+  /** Ends the watch if events were pending at the last call and the client has read nothing since. */
   endIfStalled?(): void;
   end(): void;
 }
 
 /**
- * One resource's objects, newest state, and its latest changes. Fed by {@linkcode StoreFeed}, in revision order, from
- * one store watch. Invariant: every change with a revision in (ringFrom, the feed's revision] is in the ring.
+ * The current objects of one resource and a ring buffer of recent changes, fed in order by {@linkcode StoreFeed}.
+ * Invariant: the ring holds every change with a revision in (ringFrom, the feed's revision].
  */
 export class ResourceCache {
   readonly resource: StoredResource;
@@ -37,7 +34,7 @@ export class ResourceCache {
   #changedAt = 0;
   readonly #everything = new Set<Subscriber>();
   readonly #triggered = new Map<string, Set<Subscriber>>();
-  /** How many of the triggers are nodes. */
+  /** The number of `spec.nodeName` triggers. */
   #byNode = 0;
   #isClosed = false;
   #isDetached = false;
@@ -50,7 +47,7 @@ export class ResourceCache {
     return this.#objects.size;
   }
 
-  /** The revision of the last change of this resource that is known. */
+  /** The revision of the resource's latest known change. */
   get changedAt(): number {
     return this.#changedAt;
   }
@@ -61,17 +58,17 @@ export class ResourceCache {
     return count;
   }
 
-  /** No watch may begin, since nothing would end it. */
+  /** Whether the cache is closed. New watches must be rejected, since nothing would end them. */
   get isClosed(): boolean {
     return this.#isClosed;
   }
 
-  /** The cache is empty and no longer fed, so a request that still holds it has to read the store. */
+  /** Whether the cache was emptied and removed from the feed. Requests that hold it must read the store. */
   get isDetached(): boolean {
     return this.#isDetached;
   }
 
-  /** Ends every watch for good. The objects stay, because requests that are under way read them. */
+  /** Ends all watches permanently. The objects are kept for in-flight requests. */
   close(): void {
     this.#isClosed = true;
     this.#endSubscribers();
@@ -83,7 +80,7 @@ export class ResourceCache {
     this.reset(revision);
   }
 
-  /** Forgets everything and ends every watch: used when the store's history has a hole. */
+  /** Clears the cache and ends all watches, for example after a gap in the store's history. */
   reset(revision: number): void {
     this.#objects.clear();
     this.#unreadable.clear();
@@ -105,7 +102,7 @@ export class ResourceCache {
 
   apply(key: string, event: StoreEvent): void {
     const revision = event.kv.modRevision;
-    // A cache that was added while the feed runs is loaded at a revision that the feed may not have reached yet.
+    // Skip events already included in the load, which may have been ahead of the feed.
     if (revision <= this.#ringFrom) return;
     if (this.#unreadable.size > 0) this.#unreadable.delete(key);
     const previous = this.#objects.get(key) ?? null;
@@ -123,14 +120,16 @@ export class ResourceCache {
     this.#publish(change);
   }
 
-  /** Watchers are told nothing, because the object is not deleted. The cache keeps its last readable state. */
+  /** Marks a key as unreadable. No event is sent, and the cache keeps the last readable state. */
   markUnreadable(key: string): void {
     this.#unreadable.add(key);
   }
 
   /**
-   * Fails a read that covers an unreadable value, as Kubernetes does. A response without it would make clients believe that
-   * the object is deleted. @param namespace "" for all @param name absent for all @throws ApiError 500
+   * Fails a read that covers an unreadable value, as Kubernetes does; omitting it would look like a deletion.
+   * @param namespace "" for all namespaces
+   * @param name undefined for all names
+   * @throws ApiError 500
    */
   requireReadable(namespace: string, name?: string): void {
     for (const key of this.#unreadable) {
@@ -148,7 +147,7 @@ export class ResourceCache {
     return info.namespaced ? `${prefix}${namespace}/${name}` : prefix + name;
   }
 
-  /** In key order. @param namespace "" for all @param from first key wanted */
+  /** Lists objects in key order, starting at the key `from`. An empty `namespace` means all namespaces. */
   list(namespace: string, from?: string, most?: number, isWanted?: (object: CachedObject) => boolean): CachedObject[] {
     return this.#objects.collect(this.#prefixOf(namespace), from, most, isWanted);
   }
@@ -161,7 +160,7 @@ export class ResourceCache {
     return namespace === "" ? this.resource.prefix : `${this.resource.prefix}${namespace}/`;
   }
 
-  /** Changes later than `revision`, oldest first; null when the ring does not reach back that far. */
+  /** Returns the changes after `revision`, oldest first, or null if the ring buffer no longer has them all. */
   changesAfter(revision: number): Change[] | null {
     if (revision < this.#ringFrom) return null;
     let low = 0;
@@ -207,7 +206,7 @@ export class ResourceCache {
     return trigger === null ? this.#everything.has(subscriber) : this.#triggered.get(trigger)?.has(subscriber) === true;
   }
 
-  /** To be called once in a bookmark period. */
+  /** Ends stalled watches and sends bookmarks. Call it once per bookmark period. */
   bookmark(revision: number): void {
     for (const set of [this.#everything, ...this.#triggered.values()]) {
       for (const subscriber of set) {
@@ -217,7 +216,7 @@ export class ResourceCache {
     }
   }
 
-  /** Forgets the changes up to `revision`, except the newest few. A watch that resumes before them reads the store. */
+  /** Evicts changes up to `revision`, but keeps the newest few. Older watches then resume from the store. */
   forgetUpTo(revision: number): void {
     while (this.#ring.size > limits.ringEventsMin && (this.#ring.at(0) as Change).revision <= revision) {
       this.#forgetOldest();
@@ -240,7 +239,7 @@ export class ResourceCache {
   #publish(change: Change): void {
     for (const subscriber of this.#everything) subscriber.offer(change);
     if (this.#triggered.size === 0) return;
-    // Key, so namespace and name, are the same before and after.
+    // A change never alters the namespace or name, so either state will do.
     const { namespace, name } = change.object ?? must(change.previous, "a change has an object, now or before");
     this.#publishTo(`namespace=${namespace}`, change);
     this.#publishTo(`name=${namespace}/${name}`, change);

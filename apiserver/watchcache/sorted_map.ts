@@ -35,7 +35,7 @@ export class SortedMap<V> {
     return this.#tree.count(from < prefix ? prefix : from, prefix + afterPrefix);
   }
 
-  /** Returns up to `most` wanted values of those keys, in key order. */
+  /** Returns up to `most` values that pass `isWanted`, in key order, from the same range as `count`. */
   collect(prefix: string, from: string = prefix, most = Infinity, isWanted = (_: V) => true): V[] {
     const found: V[] = [];
     // Admission calls this on every write, mostly for kinds that have no objects.

@@ -8,14 +8,14 @@ import { withNulls, withoutNulls } from "../../api/nulls.ts";
 import { apiVersionOf, type ResourceInfo, resources } from "../../api/resources.ts";
 
 /**
- * Objects at rest are JSON without resourceVersion, and begin with the same bytes for every object of a resource:
- * `{"kind":K,"apiVersion":V,"metadata":{`. So the store's revision is inserted without parsing.
+ * Returns the prefix of all stored objects of a resource: `{"kind":K,"apiVersion":V,"metadata":{`. The fixed prefix
+ * lets the resourceVersion be inserted without parsing.
  */
 export function headOf(info: ResourceInfo): Uint8Array {
   return utf8(`{"kind":${JSON.stringify(info.kind)},"apiVersion":${JSON.stringify(apiVersionOf(info))},"metadata":{`);
 }
 
-/** The bytes at rest of `object`: canonical key order at the front, resourceVersion left out. Not to be kept. */
+/** Encodes an object with the canonical prefix and no resourceVersion. The result is pooled; do not retain it. */
 export function encodeAtRest(info: ResourceInfo, object: KubeObject): Uint8Array {
   const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = withNulls(object, info.type) as Record<
     string,
@@ -29,8 +29,8 @@ export function encodeAtRest(info: ResourceInfo, object: KubeObject): Uint8Array
 }
 
 /**
- * `stored` with `"resourceVersion":"N"` as metadata's first field. Bytes in another form are decoded and encoded anew.
- * @param pool absent for what is kept
+ * Inserts `"resourceVersion":"N"` as the first metadata field. Non-canonical bytes are re-encoded first.
+ * @param pool allocates a short-lived result; omit it if the result is retained
  */
 export function spliceRevision(
   info: ResourceInfo,
@@ -60,7 +60,7 @@ export function respliceRevision(head: Uint8Array, spliced: Uint8Array, revision
   return concatBytes([spliced.subarray(0, start), utf8(String(revision)), spliced.subarray(end)]);
 }
 
-/** Whether `stored` begins as {@linkcode encodeAtRest} begins and ends as an object ends: an apiserver wrote it. */
+/** Returns whether `stored` has the prefix and closing brace that {@linkcode encodeAtRest} writes. */
 export function isCanonical(head: Uint8Array, stored: Uint8Array): boolean {
   if (stored.length < head.length + 1 || stored[stored.length - 1] !== closingBrace) return false;
   for (let i = 0; i < head.length; i++) if (stored[i] !== head[i]) return false;
@@ -71,7 +71,7 @@ const closingBrace = 0x7d;
 
 const builtIn: ReadonlySet<unknown> = new Set(resources.map(apiVersionOf));
 
-/** An object that this server wrote. Only custom resources hold integers beyond a double: the others are not searched. */
+/** Parses a stored object. Only custom resources are checked for integers that exceed a double's precision. */
 export function parseObject(bytes: Uint8Array): unknown {
   const text = fromUtf8(bytes);
   if (text.startsWith("k8s:enc:")) throw internal("identity transformer tried to read encrypted data");

@@ -15,31 +15,30 @@ export interface WatcherOptions {
   readonly initial: readonly CachedObject[];
   /** Sent between `initial` and the first change. */
   readonly afterInitial: Uint8Array<ArrayBuffer> | null;
-  /** Changes up to this revision are already known to the client. */
+  /** The revision that the client has already seen. Changes up to it are skipped. */
   readonly after: number;
-  /** Null: the client did not ask for bookmarks. */
+  /** Encodes a bookmark. Null if the client did not request bookmarks. */
   readonly bookmark: ((revision: number) => Uint8Array<ArrayBuffer>) | null;
-  /** The stream is over, whoever ended it. Called once. */
+  /** Called once when the stream ends for any reason. */
   readonly onEnd: (reason: "client" | "server" | "stalled") => void;
 }
 
 /**
- * One client's watch: a body that is read at the client's pace. What happens while the client reads waits in one queue
- * and leaves in one chunk, so a burst costs one write. A queue over its bound ends the watch: the client resumes from
- * the last revision it saw.
+ * One client's watch stream. Events are queued until the client reads, then sent as one chunk. If the queue exceeds its
+ * limit, the watch ends and the client resumes from its last revision.
  */
 export class Watcher implements Subscriber {
   readonly trigger: string | null;
   readonly body: ReadableStream<Uint8Array<ArrayBuffer>>;
   readonly #options: Omit<WatcherOptions, "initial">;
   #controller: ReadableStreamDefaultController<Uint8Array<ArrayBuffer>> | undefined;
-  /** Yet to be sent, the next one last: what was sent is let go, for a watch outlives these versions. */
+  /** The unsent initial objects in reverse order. They are popped when sent, so that they can be freed. */
   readonly #initial: CachedObject[];
   #afterInitialSent: boolean;
   #queue: Uint8Array<ArrayBuffer>[] = [];
   #queuedBytes = 0;
   #wanted = false;
-  /** Frames were waiting at the last {@linkcode endIfStalled}, and the client has asked for none since. */
+  /** Whether frames were pending at the last {@linkcode endIfStalled} and the client has not read since. */
   #isBehind = false;
   readonly #flush = () => this.#drain();
   #ending = false;
@@ -69,7 +68,7 @@ export class Watcher implements Subscriber {
     return this.#ended;
   }
 
-  /** The revision up to which this client has been told everything. */
+  /** The revision of the last event or bookmark queued for this client. */
   get revision(): number {
     return this.#revision;
   }
@@ -95,14 +94,14 @@ export class Watcher implements Subscriber {
     this.#isBehind = !this.#wanted && !this.#isEmpty();
   }
 
-  /** A last frame (an ERROR, say), then the end. */
+  /** Sends a final frame, such as an ERROR, and ends the watch. */
   endWith(frame: Uint8Array<ArrayBuffer>): void {
     if (this.#ended) return;
     this.#push(frame);
     this.end();
   }
 
-  /** Ends the body once what is queued was read. */
+  /** Ends the stream after the client has read the queued frames. */
   end(): void {
     if (this.#ended || this.#ending) return;
     this.#ending = true;
@@ -138,7 +137,7 @@ export class Watcher implements Subscriber {
     return this.#queue.length === 0 && this.#afterInitialSent && this.#initial.length === 0;
   }
 
-  /** The next chunk's frames. */
+  /** Dequeues the frames for the next chunk. */
   #take(): Uint8Array<ArrayBuffer>[] {
     const { encode, afterInitial } = this.#options;
     const parts: Uint8Array<ArrayBuffer>[] = [];

@@ -29,7 +29,7 @@ export class KubeconfigError extends Error {
 /** A kubeconfig, or its entry for a cluster or a user. */
 export interface Entry {
   readonly fields: Json;
-  /** Relative paths in the entry start at this file's directory. */
+  /** The file that the entry came from. Relative paths are resolved against its directory. */
   readonly file: string;
 }
 
@@ -49,7 +49,7 @@ export function parseKubeconfig(content: string, file: string): Entry {
   }
 }
 
-/** Merges as kubectl does: the first file that has a name wins. @param wanted by default the current context */
+/** Selects the context `wanted`, or else the current one. As in kubectl, the first file with a name wins. */
 export function selectContext(files: readonly Entry[], wanted: string | undefined): Context {
   const name = wanted ?? files.map(({ fields }) => text(fields["current-context"])).find(Boolean) ?? "";
   const context = findEntry(files, "context", name).fields;
@@ -74,7 +74,7 @@ export function findEntry(files: readonly Entry[], kind: "context" | "cluster" |
   );
 }
 
-/** The context's settings that change how a request travels or whom it acts as; undefined if it has none. */
+/** Returns the context's TLS, proxy, basic auth and impersonation settings, or undefined if it has none. */
 export function overridesOf({ name, server, cluster, user }: Context): HttpOverrides | undefined {
   const [serverName, proxyUrl] = [text(cluster.fields["tls-server-name"]), text(cluster.fields["proxy-url"])];
   if (proxyUrl !== "" && !/^(https?|socks5):$/.test(URL.parse(proxyUrl)?.protocol ?? "")) {
@@ -106,7 +106,7 @@ function latin1(value: string): string {
   return Array.from(utf8(value), (byte) => String.fromCharCode(byte)).join("");
 }
 
-/** The token that the user's entry itself holds, or "". kubectl has no auth provider but `oidc` either. */
+/** Returns the user entry's inline token, or "". As in kubectl, `oidc` is the only auth provider. */
 export function inlineToken({ name, user: { fields } }: Context): string {
   const provider = fields["auth-provider"];
   if (!provider) return text(fields.token);

@@ -13,7 +13,7 @@ import {
   selectContext,
 } from "./context.ts";
 
-/** Each is "" if the user has none. */
+/** A user's credentials. Missing ones are "". */
 export interface Credentials {
   readonly cert: string;
   readonly key: string;
@@ -21,10 +21,10 @@ export interface Credentials {
 }
 
 export interface OpenContext extends Pick<Context, "name" | "namespace" | "server"> {
-  /** PEM, or "" for the system's CAs. */
+  /** The PEM CA bundle, or "" to use the system's CAs. */
   readonly ca: string;
   readonly overrides: HttpOverrides | undefined;
-  /** Reads the files again, or runs the credential plug-in again, when the last result has expired. */
+  /** Returns the cached credentials. Once they expire, rereads the files or reruns the credential plug-in. */
   credentials(): Promise<Credentials>;
 }
 
@@ -42,11 +42,11 @@ export class CredentialPluginError extends Error {
   override readonly name = "CredentialPluginError";
 }
 
-/** The lifetime of credentials that name no expiry. */
+/** How long credentials without an expiry are cached. */
 const rereadMs = 60_000;
 const expiryMarginMs = 10_000;
 
-/** @param paths of kubeconfigs; missing ones are skipped @throws {KubeconfigError} */
+/** Loads the kubeconfigs at `paths`, skipping missing ones, and opens a context. @throws {KubeconfigError} */
 export async function openContext(
   host: KubeconfigHost,
   paths: readonly string[],
