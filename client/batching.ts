@@ -24,10 +24,9 @@ interface Waiting {
 }
 
 /**
- * Gathers writes for {@linkcode batchPath}: what is asked for in one turn of the event loop, and what comes up while
- * `batchesMax` batches are under way, leaves as one request. A write that is alone is sent as it is and
- * at once, so an idle client waits for nothing. Each caller gets the answer of its own request. Reads, watches and
- * calls with a signal are handed on. Where the server does not know the path, everything is.
+ * Combines writes into requests to {@linkcode batchPath}. A batch holds the writes issued in one event loop turn, or
+ * while `batchesMax` batches are in flight. A lone write is sent directly, and each caller gets its own response.
+ * Reads, watches and calls with a signal are never batched, nor is anything if the server lacks the endpoint.
  * @example
  * ```ts
  * import { createRestClient, type Transport } from "sauropod/client";

@@ -3,7 +3,7 @@ import type { KubeObject } from "../api/meta.ts";
 export type Indexers<T> = Readonly<Record<string, (object: Readonly<T>) => readonly string[]>>;
 
 /**
- * `namespace/name`, or `name` for what has no namespace.
+ * Returns `namespace/name`, or just `name` for a cluster-scoped object.
  * @example
  * ```ts
  * keyOf({ metadata: { namespace: "default", name: "web" } }); // "default/web"
@@ -15,7 +15,7 @@ export function keyOf(object: KubeObject): string {
 }
 
 /**
- * For an index: the key of the object that a label names in this object's namespace, or none without the label.
+ * An index function that returns the key of the same-namespace object named by `label`, if the label is set.
  * @example
  * ```ts
  * keysByLabel({ metadata: { namespace: "default", labels: { app: "web" } } }, "app"); // ["default/web"]
@@ -27,7 +27,7 @@ export function keysByLabel({ metadata }: Readonly<KubeObject>, label: string): 
 }
 
 /**
- * The namespace and name in a key of {@linkcode keyOf}.
+ * Splits a key from {@linkcode keyOf} into its namespace and name.
  * @example
  * ```ts
  * splitKey("default/web"); // { namespace: "default", name: "web" }

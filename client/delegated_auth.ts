@@ -42,9 +42,9 @@ interface User {
 type ReviewStatus = NonNullable<TokenReview["status"]>;
 
 /**
- * As upstream's delegated authentication and authorization: a client certificate of the cluster's authority or a bearer
- * token (TokenReview) says who it is, a SubjectAccessReview whether they may. Answers are kept for ten seconds, a bounded
- * number of them; so many questions are under way at once, and whoever comes on top of that is told to come again.
+ * Implements upstream's delegated auth. Callers are authenticated by a cluster-signed client certificate or a
+ * TokenReview, and authorized by a SubjectAccessReview. Results are cached for ten seconds in a bounded cache. Requests
+ * beyond the limit on concurrent reviews get 429.
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";

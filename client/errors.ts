@@ -4,8 +4,8 @@ import { NetworkError } from "../platform/mod.ts";
 export { ApiError, errorFromBody } from "../api/status.ts";
 
 /**
- * No apiserver answered. `outcome` is `notSent` when no connection could be opened (nothing happened), `unknown` when a
- * write may or may not have been carried out: re-read before trying again.
+ * No apiserver responded. `outcome` is `notSent` if no connection could be opened, and `unknown` if a write may have
+ * been applied, in which case the caller should reread before retrying.
  * @example
  * ```ts
  * declare const write: Promise<unknown>;
@@ -24,7 +24,7 @@ export class TransportError extends Error {
 }
 
 /**
- * The object has gone, or never was.
+ * Returns whether the error means that the object does not exist.
  * @example
  * ```ts
  * declare const deletion: Promise<unknown>;
@@ -38,7 +38,7 @@ export function isNotFound(error: unknown): boolean {
 }
 
 /**
- * For `catch`: a 404 becomes null, and any other error is thrown again.
+ * A `catch` handler that returns null for a 404 and rethrows any other error.
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";
@@ -53,7 +53,7 @@ export function nullIfNotFound(error: unknown): null {
 }
 
 /**
- * A stale resourceVersion or uid precondition: read again, decide again.
+ * Returns whether a resourceVersion or UID precondition failed. The caller should reread and retry.
  * @example
  * ```ts
  * declare const readAndUpdate: () => Promise<void>;
@@ -78,7 +78,7 @@ export function isAlreadyExists(error: unknown): boolean {
 }
 
 /**
- * The revision asked for is compacted: list again, then watch from there.
+ * Returns whether the requested revision was compacted. The caller should relist and watch from there.
  * @example
  * ```ts
  * declare const nextPage: () => Promise<void>, listAgain: () => Promise<void>;
@@ -90,7 +90,7 @@ export function isExpired(error: unknown): boolean {
 }
 
 /**
- * Whether the failed request certainly never reached a server.
+ * Returns whether the failed request certainly never reached a server.
  * @example
  * ```ts
  * declare const write: () => Promise<void>;

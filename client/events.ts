@@ -59,7 +59,7 @@ export interface EventRecorderDeps {
 }
 
 /**
- * A reference to `object` for {@linkcode EventRecorder.event}.
+ * Returns a reference to `object` for {@linkcode EventRecorder.event}.
  * @example
  * ```ts
  * import { pods } from "sauropod/resources";
@@ -95,11 +95,10 @@ interface Pending {
 }
 
 /**
- * Records Events as client-go's broadcaster does: an Event that repeats another is a PATCH of its count; more than ten
- * within ten minutes that differ only in their message become one "(combined from similar events)"; per object and type a
- * burst of 25, then one every five minutes.
- * @param source the component, and the node it runs on when it belongs to one
- * @param seriesMax to remember and queue fewer than usual
+ * Records Events like client-go's broadcaster. A repeated Event increments its count. More than ten in ten minutes that
+ * differ only by message are combined. Each object and type is limited to a burst of 25, then one per five minutes.
+ * @param source the reporting component, and its node if it has one
+ * @param seriesMax lowers the limits on cached series and queued Events
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";

@@ -19,10 +19,10 @@ export interface InformerDeps {
 }
 
 /**
- * A local copy of `info`'s objects, kept by list + watch. A watch that ends is resumed at the last resourceVersion, on
- * whichever apiserver the client reaches; 410 means list again, and what vanished meanwhile is reported as deleted.
- * Level-triggered: handlers learn every last state, not every state. An exception in a handler, an indexer or the
- * transform is confined to its object: it is logged and recorded as an Event, and the object's next change tries again.
+ * Creates a local cache of `info`'s objects using list and watch. An ended watch resumes at the last resourceVersion on
+ * any apiserver; a 410 causes a relist, which reports missing objects as deleted. Handlers always see an object's
+ * latest state but may miss intermediate ones. An exception in a handler, indexer or transform affects only that
+ * object: it is logged and recorded as an Event, and the object's next change is processed normally.
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";
@@ -228,7 +228,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     this.#replace(list.items, list.metadata.resourceVersion ?? "");
   }
 
-  /** Runs one watch. Returns true if it was interrupted locally and false if the server ended it cleanly. */
+  /** Runs one watch. Returns true if it must be reopened and false if the server ended it cleanly; else throws. */
   async #watch(): Promise<boolean> {
     if (this.#reopen.signal.aborted) this.#reopen = new AbortController();
     // If the informer has stopped, abort the new controller too.

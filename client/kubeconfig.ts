@@ -12,8 +12,9 @@ export interface KubeContext {
 type Fields = Record<string, unknown>;
 
 /**
- * The kubeconfig with `context` (and a cluster and a user of the same name) added or replaced, and made current. What
- * else it holds stays, in its order. @param config the parsed file, or null for none
+ * Returns the kubeconfig with `context` and its same-named cluster and user added or replaced, and made current. Other
+ * entries keep their order.
+ * @param config the parsed file, or null if there is none
  * @example
  * ```ts
  * declare const ca: string, cert: string, key: string; // PEM

@@ -58,12 +58,11 @@ export interface LeaderElection extends Component {
 }
 
 /**
- * Runs for leader with a Lease until stopped; a candidate that lost runs again. As client-go's election: whoever holds
- * the Lease renews it; others take it once they have *seen it unchanged* for its duration, by their own monotonic clock
- * (the times inside it are for people). Besides, candidates watch the Lease: a released one (holder "") is taken at
- * once, an expired one when it expires rather than at the next poll. Not a fence: a paused leader may write for up to
- * `leaseDurationMs - renewDeadlineMs` less its pause, so every write of a leader carries a precondition.
- * `stop` releases the Lease when held.
+ * Runs Lease-based leader election until stopped, rejoining after losing leadership. As in client-go, a candidate takes
+ * over once it has seen the Lease unchanged for its duration, by its own monotonic clock; the Lease's timestamps are
+ * informational. Candidates also watch the Lease, so they take it as soon as it is released or expires. There is no
+ * fencing: a paused leader may write for up to `leaseDurationMs - renewDeadlineMs` minus its pause, so leaders must
+ * write with preconditions. `stop` releases the Lease if it is held.
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";
@@ -80,8 +79,8 @@ export function runLeaderElection(config: LeaderElectionConfig, deps: LeaderElec
 }
 
 /**
- * Releases the Lease on behalf of a holder that is known to be dead (its supervisor saw the process end), so that the
- * others need not wait for its expiry. Does nothing when someone else holds it. False when it was not this holder's.
+ * Releases the Lease on behalf of a holder whose process is known to have exited, so that other candidates need not
+ * wait for it to expire. Returns false, and changes nothing, if that holder does not have the Lease.
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";

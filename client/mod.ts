@@ -40,7 +40,7 @@ export { createWorkQueueMetrics, type WorkQueueMetrics } from "./workqueue_metri
 export { createWorkQueue, runWorkers, type WorkQueue, type WorkQueueOptions } from "./workqueue.ts";
 
 /**
- * Reads a kubeconfig. The YAML parser is loaded at the first call, since components read none.
+ * Reads a kubeconfig. The YAML parser is imported on first use, since cluster components do not need it.
  * @example
  * ```ts
  * import { readFile } from "node:fs/promises";

@@ -10,7 +10,7 @@ import { type EventRecorder, referenceTo } from "./events.ts";
 const unexpected = [TypeError, RangeError, SyntaxError, URIError, BugError, SelectorError, QuantityError];
 
 /**
- * True for what an invalid object or a bug causes; false for a failed request, which is retried without a word.
+ * Returns true for an error caused by an invalid object or a bug, and false for a failed request.
  * @example
  * ```ts
  * isUnexpected(new TypeError("spec is undefined")); // true
@@ -21,7 +21,7 @@ export function isUnexpected(error: unknown): boolean {
 }
 
 /**
- * Logs an exception that working on one object has thrown, and records a Warning about that object.
+ * Logs an exception thrown while processing an object, and records a Warning Event for that object.
  * @example
  * ```ts
  * import type { EventRecorder } from "sauropod/client";

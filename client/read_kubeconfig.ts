@@ -40,8 +40,9 @@ export async function openKubeconfig(
 }
 
 /**
- * The same from the text of one self-contained kubeconfig, such as `kubectl config view --raw --flatten` prints.
- * @param context by default the current one @throws {KubeconfigError}
+ * Like `openKubeconfig`, but for the text of one self-contained file (`kubectl config view --raw --flatten`).
+ * @param context defaults to the current context
+ * @throws {KubeconfigError}
  * @example
  * ```ts
  * import { readFileSync } from "node:fs";

@@ -1,6 +1,6 @@
 /**
- * Whether resourceVersion `a` is `b` or later. The one place outside the store and the watch cache that looks inside a
- * resourceVersion: decimal digits without leading zeros, compared as numbers of any length. "" and "0" come first.
+ * Returns whether resourceVersion `a` is at least `b`, comparing them as decimal numbers of any length. "" and "0" sort
+ * first. Outside the store and the watch cache, only this function interprets resourceVersions.
  * @example
  * ```ts
  * atLeast("10", "9"); // true
@@ -14,7 +14,7 @@ export function atLeast(a: string, b: string): boolean {
 }
 
 /**
- * The later of two resourceVersions.
+ * Returns the later of two resourceVersions.
  * @example
  * ```ts
  * latest("9", "10"); // "10"

@@ -37,7 +37,7 @@ interface Call {
 }
 
 /**
- * Typed access over `transport`. With `msgpack` bodies travel as msgpack both ways; patches and errors may be JSON.
+ * Creates a typed client over `transport`. With `msgpack` encoding, patches and errors may still be JSON.
  * @example
  * ```ts
  * import type { Transport } from "sauropod/client";

@@ -79,11 +79,11 @@ interface Endpoint {
 }
 
 /**
- * Requests to whichever apiserver answers. The last good endpoint is tried first; when its connection fails, the next
- * one at once. A GET is then repeated there; a write only if it was certainly not sent, else the call rejects with
- * {@linkcode TransportError} "unknown". Answers 429 and 503 that name a Retry-After are retried a bounded number of times.
- * Watches (`init.stream`) have connections of their own, but for the first ones with `http2: "only"`. An apiserver whose watches
- * are silent, or whose response is late, is probed; if it does not answer, everything under way there is ended.
+ * Creates a transport that fails over between apiservers, trying the last good endpoint first. After a connection
+ * failure a GET is retried on the next one. A write is retried only if it was certainly not sent; otherwise it rejects
+ * with {@linkcode TransportError} "unknown". 429 and 503 responses with Retry-After are retried a few times. Watches
+ * (`init.stream`) use separate connections, except the first ones with `http2: "only"`. An apiserver with idle watches
+ * or a slow response is probed, and if that fails, all its in-flight requests are aborted.
  * @example
  * ```ts
  * import { openKubeconfig } from "sauropod/kubeconfig";

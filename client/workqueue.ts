@@ -183,8 +183,8 @@ class Queue<K> implements WorkQueue<K> {
 }
 
 /**
- * Works the queue with `workers` concurrent calls of `process` until it is shut down. A call that rejects is logged and
- * its key added again, rate limited; one that resolves forgets the key's failures.
+ * Runs `workers` concurrent loops of `process` until the queue is shut down. On failure the error is logged and the key
+ * is requeued with backoff; on success its backoff is reset.
  * @example
  * ```ts
  * import { createNodePlatform } from "sauropod/node";

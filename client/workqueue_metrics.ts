@@ -24,7 +24,7 @@ export interface WorkQueueMetrics {
 }
 
 /**
- * @param name the label, client-go's name of the queue; one call a name and process
+ * @param name the queue's `name` label, as in client-go; call this only once per name and process
  * @example
  * ```ts
  * import { createWorkQueue } from "sauropod/client";

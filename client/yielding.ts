@@ -3,8 +3,8 @@ import { maxYielding } from "./limits.ts";
 import type { Transport } from "./types.ts";
 
 /**
- * Two ways into one transport. Urgent requests never wait. The others leave in their order, few at a time while urgent ones are
- * under way: the slower the server answers, the less they take of it, and they never stand still. Callers bound how many wait.
+ * Splits a transport into two priority lanes. Urgent requests never wait. The others are sent in order with limited
+ * concurrency, which is lower while urgent ones are in flight but never zero. Callers must bound the queue.
  * @example
  * ```ts
  * import { createRestClient, type Transport } from "sauropod/client";
