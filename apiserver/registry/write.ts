@@ -160,7 +160,7 @@ async function modifyInTurn(
 
 /** Thrown internally when a no-op was decided from the cache, to force a recheck against the store. */
 class UnconfirmedNoOp extends Error {
-  override readonly name = "StaleDoubt";
+  override readonly name = "UnconfirmedNoOp";
 }
 
 type Attempt =
