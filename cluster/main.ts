@@ -1,17 +1,17 @@
 // The entry point of the CLI, whose code is in cli/. Released scripts and shell completions run this path.
 
-/** `deno task` works beside deno.json: paths are meant from where it was typed. */
+/** Changes to the user's directory, because `deno task` runs commands in the directory of deno.json. */
 function enterCallersDirectory(): void {
   const typedIn = Deno.env.get("INIT_CWD");
   if (typedIn === undefined || `${Deno.cwd()}/` !== new URL("..", import.meta.url).pathname) return;
   try {
     Deno.chdir(typedIn);
   } catch {
-    // Gone, or closed to this user: no path is meant from there.
+    // The directory is deleted or inaccessible, so no relative path can refer to it.
   }
 }
 
-/** `up` and `start` need the bundle for the components anyway, and load their own code from it in a third of the time. */
+/** Loads `up` and `start` from the bundle, which they need anyway and which loads three times faster. */
 async function loadBundled(verb: string | undefined): Promise<typeof import("./entry/up.ts") | null> {
   if (verb !== "up" && verb !== "start") return null;
   const [{ findBundled }, { ownProgram }, { pathToFileURL }] = await Promise.all([

@@ -1,4 +1,4 @@
-/** Clusters of live processes, for programs: what `mod.ts` builds on. */
+/** The programmatic API for clusters of real processes, which the top-level `mod.ts` builds on. */
 export {
   type BringUpOptions,
   type ClusterOptions,

@@ -1,3 +1,3 @@
-/** The add-ons: objects that `up` creates in a cluster, which are not components of it. */
+/** The add-ons, which are ordinary objects that `up` creates rather than supervised components. */
 export const addOns = ["dns", "storage", "snapshots", "ingress", "metrics", "logging", "vpa", "dashboard"] as const;
 export type AddOn = typeof addOns[number];

@@ -12,22 +12,22 @@ export const reservationPort = 10262;
 const firstWorkerHost = 1;
 const firstApiServerHost = 10;
 const firstEtcdHost = 30;
-/** The host part of an address ends at 254. */
+/** The highest store member number, limited by the last octet of its address. */
 export const maxStoreNumber = 254 - firstEtcdHost;
 /**
- * 127.S.16.0 ... 127.S.239.0: a /24 of pod addresses for each worker. On a network of their own pods have 10.S.W.0, W from
- * 1, and the first address of it is the node's.
+ * On loopback, each worker gets a pod /24 from 127.S.16.0 to 127.S.239.0, where S is the slice. With a pod network,
+ * worker W (from 1) gets 10.S.W.0/24, whose first address is the node's.
  */
 const firstPodBlock = 16;
 const serviceBlock = 240;
 
-/** Whether pods may run on other machines, too: they need networks that packets of another machine can reach. */
+/** Returns whether the cluster can span machines, which requires a pod network that other machines can route to. */
 export function hasOtherMachines(spec: ClusterSpec): boolean {
   if (spec.joined !== undefined) return true;
   return spec.listen !== undefined && !isRootless(spec) && spec.cni === undefined && hasPodNetwork(spec);
 }
 
-/** The number at the end of the name of a store member or a Node: 1 for `store-1`. */
+/** Returns the trailing number of a store member's or Node's name, such as 1 for `store-1`. */
 export function numberInName(name: string): number {
   return Number(/\d+$/.exec(name)?.[0] ?? 0);
 }
@@ -41,7 +41,7 @@ export function workerName({ workerNames }: Pick<ClusterSpec, "workerNames">, nu
   return workerNames?.[number - 1] ?? `worker-${number}`;
 }
 
-/** The inverse of {@linkcode workerName}; 0 for another name. */
+/** The inverse of {@linkcode workerName}. Returns 0 for any other name. */
 export function workerNumberOf({ workerNames = [] }: Pick<ClusterSpec, "workerNames">, name: string): number {
   return workerNames.indexOf(name) + 1 || Number(/^worker-(\d+)$/.exec(name)?.[1] ?? 0);
 }
@@ -54,8 +54,7 @@ export function storeMembers(spec: ClusterSpec): number[] {
 }
 
 /**
- * Returns the numbers of this machine's control planes. A worker has those of the first machine, which its balancer
- * stands in for.
+ * Returns this machine's control-plane numbers. On a worker they are the first machine's, which its balancer proxies.
  */
 export function controlPlaneNumbers(spec: ClusterSpec): readonly number[] {
   return ownMachine(spec)?.controlPlanes ?? Array.from({ length: spec.controlPlanes }, (_, i) => i);
@@ -67,7 +66,7 @@ export function firstStoreMembers(spec: ClusterSpec): number[] {
   return Array.from({ length: spec.firstControlPlanes ?? spec.controlPlanes }, (_, i) => i);
 }
 
-/** A member's id, and its component's name. */
+/** Returns a store member's ID, which is also its component name. */
 export function storeName(number: number): string {
   return `store-${number}`;
 }
@@ -84,14 +83,15 @@ export function etcdHost(spec: ClusterSpec, index: number): string {
   return `127.${spec.slice}.0.${firstEtcdHost + index}`;
 }
 
-/** The gateway's certificate and key under `pki/`: the first members share one, the others have each their own. */
+/**
+ * Returns the gateway's certificate name under `pki/`. The initial members share one, and later ones have their own.
+ */
 export function etcdServerIdentity(spec: ClusterSpec, index: number): string {
   return firstStoreMembers(spec).includes(index) ? "etcd-server" : `etcd-server-${index}`;
 }
 
 /**
- * Returns the name of the cluster's cgroups. It includes the ID, because two homes on one machine may have clusters of
- * one name.
+ * Returns the name of the cluster's cgroups. It includes the ID, because clusters in different homes may share a name.
  */
 export function cgroupNameOf({ name, clusterId }: Pick<ClusterSpec, "name" | "clusterId">): string {
   return `${name}.${clusterId.slice(0, 8)}`;
@@ -102,12 +102,12 @@ export function clusterCidr(spec: Pick<ClusterSpec, "slice" | "podCidr">): strin
   return `${podPrefix(spec)}.0.0/16`;
 }
 
-/** The first two bytes of that range: `10.64`. */
+/** Returns the first two octets of the cluster CIDR, such as `10.64`. */
 export function podPrefix({ slice, podCidr }: Pick<ClusterSpec, "slice" | "podCidr">): string {
   return podCidr?.split(".", 2).join(".") ?? `10.${slice}`;
 }
 
-/** @param index of the worker, from 0 */
+/** @param index the worker's zero-based index */
 export function nodeAddress(spec: ClusterSpec, index: number): string {
   if (hasPodNetwork(spec)) return `${podPrefix(spec)}.${firstWorkerHost + index}.1`;
   return `127.${spec.slice}.1.${firstWorkerHost + index}`;
@@ -118,7 +118,7 @@ export function podCidr(spec: ClusterSpec, index: number): string {
   return `127.${spec.slice}.${firstPodBlock + index}.0/24`;
 }
 
-/** The node that a pod's address belongs to; null: it is no pod's, or all pods share the loopback. */
+/** Returns the node of a pod address, or null if it is not a pod address or pods use loopback. */
 export function nodeOfPod(spec: ClusterSpec, address: string): string | null {
   const [, worker = "", host = ""] = /^\d+\.\d+\.(\d+)\.(\d+)$/.exec(address) ?? [];
   const isPod = hasPodNetwork(spec) && address.startsWith(`${podPrefix(spec)}.`) && Number(worker) < serviceBlock;
@@ -126,25 +126,25 @@ export function nodeOfPod(spec: ClusterSpec, address: string): string | null {
   return spec.joined?.number === Number(worker) ? spec.joined.node : workerName(spec, Number(worker));
 }
 
-/** The one server that all hollow nodes share. */
+/** Returns the address of the kubelet server that all hollow nodes share. */
 export function hollowNodesHost(spec: ClusterSpec): string {
   return `127.${spec.slice}.2.1`;
 }
 
-/** Simulated pods have addresses of 100.64.0.0/10 (RFC 6598), a /24 a node: nothing dials them. */
+/** Returns a simulated node's pod CIDR, a /24 of 100.64.0.0/10 (RFC 6598). These addresses are never dialed. */
 export function hollowPodCidr(index: number): string {
   return `100.${64 + (index >> 8)}.${index & 255}.0/24`;
 }
 
-/** Simulated nodes may come at any time, also on another machine. Only somebody else's network gives real pods that range. */
+/** Returns the range reserved for simulated pods. It is omitted only with a CNI, which may give it to real pods. */
 export function simulatedRange(spec: ClusterSpec): { simulatedCidr?: string } {
   return hasCniNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" };
 }
 
-/** For Nodes that users post: the half of 100.64.0.0/10 that simulated nodes never reach. */
+/** The pod range for user-created Nodes: the half of 100.64.0.0/10 that simulated nodes never use. */
 export const bareNodesCidr = "100.96.0.0/11";
 
-/** Unless another was asked for, everything from 127.S.240.0, or 10.S.240.0: 4,096 addresses. */
+/** Returns the Service CIDR. The default is 127.S.240.0/20, or 10.S.240.0/20 with a pod network. */
 export function serviceCidr(spec: ClusterSpec): string {
   return spec.serviceCidr ?? `${hasPodNetwork(spec) ? podPrefix(spec) : `127.${spec.slice}`}.${serviceBlock}.0/20`;
 }
@@ -154,12 +154,12 @@ export function loadBalancerCidr(spec: ClusterSpec): string {
   return hasPodNetwork(spec) ? `${podPrefix(spec)}.0.0/24` : `127.${spec.slice}.3.0/24`;
 }
 
-/** The ClusterIP of default/kubernetes: the first of the range, as upstream. */
+/** Returns the ClusterIP of default/kubernetes, which is the range's first address, as upstream. */
 export function kubernetesServiceAddress(spec: ClusterSpec): string {
   return serviceAddress(spec, 1);
 }
 
-/** The ClusterIP of kube-system/kube-dns: the tenth, as kubeadm has it. */
+/** Returns the ClusterIP of kube-system/kube-dns, which is the range's tenth address, as in kubeadm. */
 export function dnsServiceAddress(spec: ClusterSpec): string {
   return serviceAddress(spec, 10);
 }

@@ -25,7 +25,7 @@ import { maxControlPlanes } from "./limits.ts";
 import { ownMachine } from "./roster.ts";
 import { type ClusterSpec, isHub } from "./spec.ts";
 
-/** In the order in which instances are started and listed. */
+/** The component kinds, in start and listing order. */
 export const componentKinds = [
   "store",
   "apiserver",
@@ -45,52 +45,51 @@ export const componentKinds = [
 export type ComponentKind = typeof componentKinds[number];
 
 /**
- * Components start in waves. Clients that start together with their apiservers spend a third of their start-up on failed
- * requests, and then wait out a back-off. `up` does not wait for the late wave, nor for standbys (`supervision.ts`).
+ * Components start in waves, because clients that start with their apiservers waste a third of their startup on failed
+ * requests and then back off. `up` waits for neither the late wave nor standbys (`supervision.ts`).
  */
 export const startWaves = ["servers", "clients", "late"] as const;
 
-/** @param number of the instance: its control plane, store member or worker; 0 for a kind with one instance */
+/** @param number the instance's control plane, store member or worker number, or 0 for a singleton */
 type Endpoint = (spec: ClusterSpec, number: number) => string;
 
 export interface ComponentDefinition {
   /**
-   * The unit that has one instance of this component. The kinds per `cluster` run on the first machine, and a machine
-   * that has joined as a worker runs only those per `machine` and per `worker`. A `host` is no component itself: it is
-   * a process that runs all the others.
+   * The unit that gets one instance of this component. `cluster` kinds run on the first machine. A joined worker runs
+   * only `machine` and `worker` kinds. A `host` is a process that runs all the other components.
    */
   readonly per: "control plane" | "store member" | "worker" | "cluster" | "machine" | "host";
   /** Whether a cluster has this component. Default: always. */
   readonly isEnabled?: (spec: ClusterSpec) => boolean;
   /** The kinds that it connects to. `chaos` can break exactly these links. */
   readonly dials: readonly ComponentKind[];
-  /** Where it serves. `unix:` paths are relative to the data directory. Absent for a pure client. */
+  /** The serving address, absent for a pure client. `unix:` paths are relative to the data directory. */
   readonly address?: Endpoint;
-  /** Where it serves other instances of its kind. */
+  /** The address on which it serves its peers. */
   readonly peerAddress?: Endpoint;
   /** The scheme, host and port at which it serves `/metrics`. */
   readonly metricsOrigin?: Endpoint;
-  /** Fixed ports that a default cluster needs for it. `doctor` reports a program that holds one on all addresses. */
+  /** The fixed ports that it needs by default. `doctor` reports any program that binds one on all addresses. */
   readonly ports?: readonly number[];
-  /** The certificates to issue for it. They exist even while it has no instance, so that scaling finds them. */
+  /** The certificates to issue. They are issued even without an instance, so that scaling up can use them. */
   readonly certificates?: (spec: ClusterSpec) => readonly CertificateDefinition[];
   /** The Lease in kube-system by which its instances elect a leader. */
   readonly lease?: string;
   readonly wave: typeof startWaves[number];
   /**
-   * Servers stop after their clients, which can then still release Leases and report status. When the cluster is scaled
-   * down, `rolling` servers stop one at a time, so that a client does not fail over to another one that is leaving.
-   * Default: with the clients.
+   * Servers stop after their clients, so that those can still release Leases and report status. On scale-down,
+   * `rolling` servers stop one at a time, so that a client does not fail over to one that is also stopping. By default,
+   * a component stops with the clients.
    */
   readonly shutdown?: "rolling" | "last";
   /**
-   * `first`: before all other kinds. `on request`: only with `upgrade --all`, since its restart cuts clients' connections.
-   * Default: in the order of {@linkcode componentKinds}.
+   * `first` upgrades before all other kinds. `on request` needs `upgrade --all`, because the restart drops client
+   * connections. The default is the order of {@linkcode componentKinds}.
    */
   readonly upgrade?: "first" | "on request";
   /** It is a Raft member: it can be removed from the store, must catch up after a restart, and must never pause. */
   readonly isRaftMember?: true;
-  /** It renews its Node's Lease, so someone else has to while it restarts. */
+  /** It renews its Node's Lease, so another process must do that while it restarts. */
   readonly renewsNodeLease?: true;
   /** `status` exits with 0 even when this component is not ready. */
   readonly isOptional?: true;
@@ -103,8 +102,8 @@ export interface ComponentDefinition {
 }
 
 /**
- * Three CAs, as in kubeadm. A certificate of `etcd-ca` may read and write the whole store, Secrets included. One of
- * `front-proxy-ca` may assert which user a request comes from.
+ * Three CAs, as in kubeadm. An `etcd-ca` certificate grants full access to the store, including Secrets. A
+ * `front-proxy-ca` certificate may assert a request's user.
  */
 export const certificateAuthorities = ["ca", "etcd-ca", "front-proxy-ca"] as const;
 
@@ -119,12 +118,12 @@ export interface CertificateDefinition {
   readonly usage: "client" | "server" | "both";
 }
 
-/** The ports at which Kubernetes's components, and kubeadm's etcd, are scraped. */
+/** The metrics ports that Kubernetes's components and kubeadm's etcd use. */
 const schedulerPort = 10259;
 const controllerManagerPort = 10257;
 const cloudPort = 10258;
 export const storeMetricsPort = 2381;
-/** Kubernetes has no counterpart of these. */
+/** These components have no Kubernetes counterpart. */
 const gatewayMetricsPort = 2382;
 export const balancerMetricsPort = 10260;
 const registryMetricsPort = 10261;
@@ -139,7 +138,9 @@ function onControlPlane(port: number): Endpoint {
   return (spec, number) => `https://${apiServerHost(spec, number)}:${port}`;
 }
 
-/** Among several machines, a connection to any of these addresses may reach any apiserver. */
+/**
+ * Returns the control-plane addresses. With several machines, any of them may lead to any apiserver, so all are listed.
+ */
 function controlPlaneHosts(spec: ClusterSpec): string[] {
   const length = spec.roster === undefined ? spec.controlPlanes : maxControlPlanes;
   return Array.from({ length }, (_, i) => apiServerHost(spec, i));
@@ -242,7 +243,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     metricsOrigin: kubeletUrl,
     ports: [kubeletPort],
     certificates: (spec) =>
-      // A machine that has joined asks the cluster for them.
+      // A joined machine requests its kubelet certificates from the cluster instead.
       (spec.joined === undefined ? workerNumbers(spec) : []).map((number) => {
         const node = workerName(spec, number);
         return serving(client(node, `system:node:${node}`, "system:nodes"), nodeAddress(spec, number - 1), node);
@@ -302,7 +303,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
   "all-in-one": { per: "host", dials: [], address: balancerUrl, wave: "clients" },
 };
 
-/** The names and addresses in the certificate of the API. */
+/** Returns the subject alternative names of the API's serving certificate. */
 export function apiNames(spec: ClusterSpec): string[] {
   return [
     "localhost",
@@ -319,7 +320,7 @@ export function apiNames(spec: ClusterSpec): string[] {
   ];
 }
 
-/** Members of different machines know each other by the common name. */
+/** Members on different machines authenticate each other by common name. */
 function memberCertificates(spec: ClusterSpec): CertificateDefinition[] {
   const own = ownMachine(spec);
   return own?.members.map(({ number }) => storeName(number))
@@ -334,7 +335,7 @@ function etcdCertificates(spec: ClusterSpec): CertificateDefinition[] {
   return [client("etcd-client", "root"), ...servers].map((each) => ({ ...each, authority: "etcd-ca" }));
 }
 
-/** The definition of a kind that a supervisor reports. It is empty for a kind that only another version has. */
+/** Returns the definition of a kind that a supervisor reports, or `{}` for a kind unknown to this version. */
 export function definitionOf({ kind }: { readonly kind: string }): Partial<ComponentDefinition> {
   return Object.hasOwn(components, kind) ? components[kind as ComponentKind] : {};
 }
@@ -344,7 +345,7 @@ export function entryOf(kind: ComponentKind): string {
   return kind.replaceAll("-", "_");
 }
 
-/** The ports that no other program may hold on all addresses. The API's comes first: it is the most telling conflict. */
+/** The ports that no other program may bind on all addresses. The API's is first, as the most informative conflict. */
 export const reservedPorts: readonly number[] = [
   ...new Set([apiServerPort, ...componentKinds.flatMap((kind) => components[kind].ports ?? []), reservationPort]),
 ];

@@ -6,7 +6,7 @@ export interface ConfigurationRecord extends Resolved {
   readonly extras: ClusterExtras;
 }
 
-/** Clusters that a program or a snapshot made have this record. */
+/** The record used for clusters that were created programmatically or from a snapshot. */
 export const emptyRecord: ConfigurationRecord = { values: {}, origins: {}, extras: noExtras };
 
 /** Format 1 of the cluster directory stores `extras` under this name. */

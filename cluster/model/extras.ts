@@ -7,17 +7,17 @@ export interface Taint {
   readonly effect: "NoSchedule" | "PreferNoSchedule" | "NoExecute";
 }
 
-/** One node, or several that are alike. */
+/** The settings of one node. */
 export interface NodeSettings {
   readonly isHollow: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
 }
 
-/** An archive to load, or a name to pull where nobody has it yet. */
+/** An archive to load, or an image name to pull if it is missing. */
 export type ImageSource = { readonly path: string } | { readonly name: string };
 
-/** Objects to make once the cluster runs: a file or a directory of them, or their text. */
+/** Objects to create once the cluster runs, given as a file, a directory or inline text. */
 export type ManifestSource = { readonly path: string } | { readonly name: string; readonly text: string };
 
 /**
@@ -32,7 +32,7 @@ export interface ClusterExtras {
 
 export const noExtras: ClusterExtras = { nodes: [], ports: [], images: [], manifests: [] };
 
-/** A configuration of any format, as what `up` takes. */
+/** A configuration file of any format, translated into the inputs of `up`. */
 export interface Configuration extends ClusterExtras {
   /** The values by flag name. */
   readonly values: ReadonlyMap<string, { readonly value: unknown; readonly line: number }>;
@@ -40,7 +40,7 @@ export interface Configuration extends ClusterExtras {
   readonly notes: readonly string[];
 }
 
-/** An object, and where it was written. */
+/** An object and the file that defines it. */
 export interface ManifestObject {
   readonly object: KubeObject;
   readonly file: string;

@@ -1,4 +1,7 @@
-/** A federation's hub runs what keeps the API itself in order. Workloads get no pods, Services no endpoints and claims no volumes: they are templates. */
+/**
+ * A hub runs only the controllers that maintain the API itself. Its workloads, Services and PVCs are templates, and get
+ * no pods, endpoints or volumes.
+ */
 export const hubControllers: readonly string[] = [
   "namespace",
   "garbagecollector",
@@ -8,10 +11,10 @@ export const hubControllers: readonly string[] = [
   "clusterrole-aggregation",
   "certificatesigningrequest",
   "ttl-after-finished",
-  // Admission refuses objects under a quota that nobody has counted.
+  // Admission rejects objects under a quota whose usage has not been computed.
   "resourcequota",
   "service-cidr",
-  // It allots the one address that leads to all members.
+  // This allocates the load balancer address that fronts all members.
   "service-lb-controller",
   // Admission gives these kinds a finalizer, which only their controllers remove.
   "pvc-protection",

@@ -4,9 +4,9 @@ export interface JoinedMachine {
   readonly node: string;
   /** The worker's number in the cluster. Pods on it have addresses in 10.S.NUMBER.0/24. */
   readonly number: number;
-  /** Where the cluster's API answers this machine: `192.168.1.5:6443`. */
+  /** The address at which this machine reaches the cluster's API, such as `192.168.1.5:6443`. */
   readonly server: string;
-  /** The machine's address in the network of machines. Earlier versions did not record it. */
+  /** The address at which other machines reach this one. Earlier versions did not record it. */
   readonly address?: string;
 }
 

@@ -1,11 +1,11 @@
 export const maxControlPlanes = 7;
 export const maxHollowNodes = 5_000;
-/** Each has a /24 between 127.S.16.0 and the Services' 127.S.240.0 (`addresses.ts`). */
+/** Each worker needs a /24 between 127.S.16.0 and the Service range at 127.S.240.0 (`addresses.ts`). */
 export const maxWorkers = 224;
 
-/** How long the cluster's authorities are valid, in days. */
+/** The validity period of the cluster's CA certificates, in days. */
 export const authorityDays = 3650;
-/** How long a certificate of a component, or of a user, is. */
+/** The validity period of component and user certificates, in days. */
 export const leafDays = 365;
-/** A certificate is renewed when this part of its time is left: a third, as kubelets and cert-manager do it. */
+/** A certificate is renewed when this fraction of its lifetime remains, as kubelets and cert-manager do. */
 export const renewalPart = 1 / 3;

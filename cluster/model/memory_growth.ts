@@ -1,24 +1,24 @@
 /**
- * Decides whether a process holds far more memory than the cluster's data explains. The allowance is generous, and only
- * memory that stays counts, so that load and garbage raise no alarm.
+ * Decides whether a process uses far more memory than the cluster's data explains. The allowance is generous and only
+ * sustained usage counts, so that load spikes and garbage raise no alarm.
  */
 
 const megabyte = 1024 * 1024;
 
 export const memoryCheckMs = 30_000;
-/** Memory must be over the allowance at so many checks in a row, which is three minutes. */
+/** The number of consecutive checks (three minutes) at which memory must exceed the allowance. */
 export const memoryChecks = 7;
-/** A component needs up to this for its code, its young generation and the requests under way, whatever the data. */
+/** The fixed allowance for code, the young generation and in-flight requests. */
 const baseBytes = 384 * megabyte;
-/** Decoded objects, indexes and garbage take up to so many times the store's size. */
+/** The allowance per byte of store data, for decoded objects, indexes and garbage. */
 const bytesPerDataByte = 8;
-/** The store's size is taken to be this where no member on this machine can be asked. */
+/** The assumed store size if no local member can be queried. */
 const assumedDataBytes = 128 * megabyte;
-/** One process for all components has a copy of the data in each of them. */
+/** An all-in-one process holds several components' copies of the data. */
 const allInOneFactor = 3;
 
 export interface MemoryGrowth {
-  /** Anonymous memory, resident or swapped: the least of the last three minutes. */
+  /** The minimum anonymous memory, resident or swapped, over the last three minutes. */
   readonly bytes: number;
   readonly explainedBytes: number;
 }
@@ -27,19 +27,19 @@ export interface MemoryGrowth {
 export class MemoryHistory {
   readonly #factor: number;
   #recent: number[] = [];
-  /** A process seldom gives memory back, so the most data that it has seen counts. */
+  /** The peak store size is used, because a process rarely returns memory to the OS. */
   #mostDataBytes: number | null = null;
 
   constructor(kind: string) {
     this.#factor = kind === "all-in-one" ? allInOneFactor : 1;
   }
 
-  /** Whether the store's size could matter for a process that holds so much. */
+  /** Returns whether `bytes` exceeds the fixed allowance, so that the store's size is needed. */
   needsDataBytes(bytes: number): boolean {
     return bytes > baseBytes;
   }
 
-  /** To be called every {@linkcode memoryCheckMs}. @param dataBytes the store's size; null if it is not known */
+  /** Call this every {@linkcode memoryCheckMs}. @param dataBytes the store's size, or null if unknown */
   record(bytes: number, dataBytes: number | null): MemoryGrowth | undefined {
     if (dataBytes !== null) this.#mostDataBytes = Math.max(this.#mostDataBytes ?? 0, dataBytes);
     this.#recent = [...this.#recent, bytes].slice(-memoryChecks);

@@ -14,7 +14,9 @@ export interface Resolved {
 
 export const byDefault = "default";
 
-/** Flags win over the environment, that over the file, and that over defaults. @param given with defaults in it */
+/**
+ * Resolves each setting by precedence: flag, environment, file, default. @param given parsed flags, including defaults
+ */
 export function resolve(
   fields: Flags,
   given: Readonly<Record<string, unknown>>,
@@ -35,22 +37,22 @@ export function resolve(
     else if (here !== undefined) [values[name], origins[name]] = [here.value, `${read?.file}, line ${here.line}`];
     else origins[name] = byDefault;
   }
-  // An autoscaled cluster begins small, but with a worker for its add-ons.
+  // An autoscaled cluster starts at its minimum size, but with at least one worker for its add-ons.
   if (values.maxWorkers !== undefined && origins.workers === byDefault) values.workers = values.minWorkers || 1;
   return { values, origins };
 }
 
-/** As many nodes as there are: a flag may have said another number than the file, and `scale` another since. */
+/** Pads or truncates the node list to the actual counts, which a flag or `scale` may have changed. */
 export function alignNodes(
   nodes: readonly NodeSettings[],
   { workers, hollowNodes }: { readonly workers: number; readonly hollowNodes: number },
 ): readonly NodeSettings[] {
   if (nodes.length === 0) return nodes;
-  const these = (isHollow: boolean, length: number) => {
+  const resized = (isHollow: boolean, length: number) => {
     const said = nodes.filter((node) => node.isHollow === isHollow);
     return Array.from({ length }, (_, i) => said[i] ?? { isHollow, labels: {}, taints: [] });
   };
-  return [...these(false, workers), ...these(true, hollowNodes)];
+  return [...resized(false, workers), ...resized(true, hollowNodes)];
 }
 
 /** Returns the settings of the nodes that have any, by node name. */

@@ -3,18 +3,18 @@
  * (ADR 55). A cluster has none until it is opened to control planes on other machines.
  */
 
-/** Raised when a change to the roster's shape would be misread by earlier versions. */
+/** Incremented when earlier versions would misread a change to the roster's shape. */
 export const rosterFormat = 1;
 
-/** A machine's members listen at pairs of ports from here on. */
+/** Each of a machine's members uses a pair of ports, starting from this one. */
 export const firstMemberPort = 2390;
 
 export interface RosterMember {
   /** The number in the member's name, such as `store-3`. It is never reused. */
   readonly number: number;
-  /** For other members. Clients connect to the next port. */
+  /** The peer port. Clients connect to the next port. */
   readonly port: number;
-  /** It is to be removed from the store, and then from the roster. */
+  /** Marks a member that is to be removed from the store and then from the roster. */
   readonly isRetired?: true;
 }
 
@@ -27,20 +27,20 @@ export interface RosterMachine {
   /** The numbers in the names of its apiservers, schedulers and controller managers. */
   readonly controlPlanes: readonly number[];
   readonly members: readonly RosterMember[];
-  /** Only a machine that is `ready` votes and gets the requests of others. */
+  /** Only a `ready` machine votes and receives requests from other machines. */
   readonly state: "joining" | "ready" | "leaving";
-  /** In ms since 1970: when a join is given up, or when a machine that has left the store is forgotten. */
+  /** The time, in epoch milliseconds, at which a join is abandoned or a departed machine is dropped from the roster. */
   readonly deadline?: number;
-  /** Whether another machine has connected to all ports of this joining one. */
+  /** Set once another machine has connected to all ports of this joining machine. */
   readonly isReachable?: true;
-  /** The cluster was created on it. Its Nodes have no annotation with their machine's address. */
+  /** Marks the machine that created the cluster. Its Nodes lack the machine address annotation. */
   readonly isFirst?: true;
   readonly version: string;
-  /** The generation of the settings' `encryptionKeys` that its apiservers use; absent: 0. */
+  /** The generation of `encryptionKeys` that its apiservers use. Defaults to 0. */
   readonly keyGeneration?: number;
 }
 
-/** A machine's new address, which this machine was told before the cluster has published it. */
+/** An address change that this machine knows about, but that the published roster does not yet reflect. */
 export interface AddressChange {
   /** The machine's ID in the roster. */
   readonly id: string;
@@ -64,7 +64,7 @@ export interface RosterFields {
   /** This machine's entry in the roster; absent on a worker. */
   readonly machineId?: string;
   readonly addressChanges?: readonly AddressChange[];
-  /** The cluster has removed this machine, or was recovered without it. Nothing runs here any more. */
+  /** Set if this machine was removed, or the cluster was recovered without it. No components run here. */
   readonly isRemoved?: true;
 }
 
@@ -76,7 +76,7 @@ export function otherMachines({ roster, machineId }: RosterFields): RosterMachin
   return roster?.machines.filter(({ id }) => id !== machineId) ?? [];
 }
 
-/** `192.168.1.5:6443` */
+/** Returns the machine's API address, such as `192.168.1.5:6443`. */
 export function serverOf({ address, apiPort }: RosterMachine): string {
   return `${address}:${apiPort}`;
 }
@@ -99,13 +99,13 @@ export function withMachine(roster: MachineRoster, id: string, fields: Partial<R
   return { ...roster, machines: roster.machines.map((each) => each.id === id ? { ...each, ...fields } : each) };
 }
 
-/** A published roster with the changes of address that it does not have yet, and those changes. */
+/** Applies the pending address changes to a published roster, and returns those that are still pending. */
 export function withAddressChanges(
   roster: MachineRoster,
   { addressChanges, machineId = "" }: RosterFields,
 ): RosterFields {
   if (addressChanges === undefined) return { roster };
-  // This machine's own change stays until it has published all of it.
+  // Keep this machine's own change until it has been completely published.
   const pending = addressChanges.filter(({ id, from }) =>
     id === machineId || roster.machines.some((each) => each.id === id && each.address === from)
   );
@@ -119,7 +119,7 @@ export function withRetired(roster: MachineRoster, numbers: readonly number[]): 
   return { ...roster, machines: roster.machines.map((each) => ({ ...each, members: each.members.map(retire) })) };
 }
 
-/** The roster of a store that was rebuilt on one machine. The others stay listed until their Nodes are deleted. */
+/** Returns the roster after recovery on one machine. The others stay listed until their Nodes are deleted. */
 export function recoveredRoster(roster: MachineRoster, survivor: string, now: number): MachineRoster {
   const machines = roster.machines.map((machine): RosterMachine =>
     machine.id === survivor

@@ -6,7 +6,7 @@ export type WorkerRuntime = typeof workerRuntimes[number];
 export interface RuntimeDefinition {
   /** A description of what the runtime runs, as `doctor` prints it. */
   readonly summary: string;
-  /** The images that the runtime can run. With built-in images alone, containers are plain processes of the host. */
+  /** The images that the runtime can run. With `built-in`, containers are plain host processes. */
   readonly images: "any" | "built-in" | "none";
   /** Where pods get their addresses: on the host's loopback, on the cluster's own bridges, or from the runtime's CNI. */
   readonly podNetwork: "loopback" | "own" | "external";

@@ -6,7 +6,7 @@ import type { RosterFields } from "./roster.ts";
 import type { WorkerRuntime } from "./runtimes.ts";
 import type { TimerProfile } from "./timers.ts";
 
-/** Safety rules that a test-only cluster's store leaves out, to prove that the checkers notice. */
+/** Safety rules that a test cluster's store can deliberately break, to prove that the checkers catch it. */
 export const storeBugs = ["skip-fsync", "lease-read-no-check", "ack-before-quorum"] as const;
 export type StoreBug = typeof storeBugs[number];
 
@@ -17,81 +17,81 @@ export type ProxyMode = "nft" | "userspace";
  * (`topology.ts`).
  */
 export interface ClusterSpec extends StoredOptions, RosterFields {
-  /**
-   * The version of the file's format. With a roster it is 2, so that releases that know only one control-plane machine
-   * refuse it.
-   */
+  /** The file format version. It is 2 with a roster, so that single-machine releases reject the file. */
   readonly version: 1 | 2;
   readonly name: string;
   /** Random; a store member refuses peers of another cluster. */
   readonly clusterId: string;
-  /** Takes the place of `clusterId` for the store once that was recovered or restored in place. */
+  /** Replaces `clusterId` as the store's ID after a recovery or an in-place restore. */
   readonly storeId?: string;
-  /** The ids that `recover` has replaced. Their members, on other machines, are told so. */
+  /** The store IDs that `recover` replaced. Members on other machines that still use one are notified. */
   readonly formerStoreIds?: readonly string[];
-  /** Stores, apiservers, controller managers and schedulers: this many of each. Odd. */
+  /** The number of stores, apiservers, controller managers and schedulers. It is always odd. */
   readonly controlPlanes: number;
   readonly workers: number;
   /** The numbers in the workers' names. If this is absent, they count from 1. */
   readonly workerNumbers?: readonly number[];
-  /** The Nodes' names of the first workers, from number 1 on; the others are called `worker-NUMBER`. */
+  /** Custom Node names for the first workers, starting at number 1. The rest are named `worker-NUMBER`. */
   readonly workerNames?: readonly string[];
-  /** The cluster's name for `cluster kind`, if that made it. That command sees no other cluster. */
+  /** The kind name, if `cluster kind` created the cluster. That command ignores clusters without one. */
   readonly kindName?: string;
   /** The cluster's role in a federation, if `federation up` made it. `federation down` deletes no other cluster. */
   readonly federation?: FederationRole;
-  /** How many control planes it began with; absent: as many as it has. */
+  /** The initial number of control planes. Defaults to `controlPlanes`. */
   readonly firstControlPlanes?: number;
   readonly runtime: WorkerRuntime;
-  /** Why `--runtime auto` fell back to `process`, with the cure. */
+  /** The reason why `--runtime auto` fell back to `process`, with its fix. */
   readonly containerObstacle?: string;
   /** Where the runtime of a `cri` cluster listens: `unix:/run/containerd/containerd.sock`. */
   readonly criAddress?: string;
-  /** Pods' networks are made by CNI plug-ins, as the first configuration in a directory says; absolute paths. */
+  /** The absolute paths of the CNI configuration and plugins. The first configuration in the directory is used. */
   readonly cni?: { readonly configDirectory: string; readonly pluginDirectories: readonly string[] };
   /** The stored name of rootless mode. Read it with {@linkcode isRootless}. */
   readonly enclosed?: boolean;
   /** The proxy's mode. If this is absent, it is `userspace`. */
   readonly proxyMode?: ProxyMode;
-  /** Simulated nodes, all in one process. */
+  /** The number of simulated nodes, which share one process. */
   readonly hollowNodes: number;
-  /** Absent: none. */
+  /** If absent, no add-ons are enabled. */
   readonly addOns?: readonly AddOn[];
   readonly timers: TimerProfile;
   /** Second octet of the cluster's own 127.x.0.0/16, and of its 10.x.0.0/16 when its containers have a network of their own. */
   readonly slice: number;
-  /** The /16 of nodes, pods and load balancers; absent: that of the slice. */
+  /** The /16 of nodes, pods and load balancers. Defaults to the slice's range. */
   readonly podCidr?: string;
-  /** Absent: the last /20 of that range. */
+  /** Defaults to the last /20 of the pod CIDR. */
   readonly serviceCidr?: string;
-  /** False: nobody judges nodes by their heartbeats, so Node objects without a kubelet stay as they were posted. */
+  /** False disables the node lifecycle controller, so Node objects without a kubelet keep their status. */
   readonly nodeLifecycle?: boolean;
-  /** Absent: its nodes have no provider ids and no zones. */
+  /** If absent, nodes have no provider IDs or zones. */
   readonly cloud?: CloudSpec;
-  /** A real etcd in the place of our own members; absent: ours. */
+  /** An external etcd to use instead of the built-in store. */
   readonly store?: ExternalStore;
   /**
-   * The numbers in the store members' names, and the first number that was never used. If this is absent, there is one
-   * member for each control plane. A number is never reused, because its member may have voted.
+   * The store members' numbers, and the next unused one. By default there is one member per control plane. Numbers are
+   * never reused, because the former member may have voted.
    */
   readonly storeMembers?: { readonly numbers: readonly number[]; readonly next: number };
   /** The store options that differ from the default. */
   readonly storeOptions?: StoreOptions;
-  /** Test-only: the store is wrong in this way. Set when the cluster is made, never afterwards. */
+  /** A deliberate store bug, for tests only. It is fixed when the cluster is created. */
   readonly bug?: StoreBug;
-  /** Test-only: SIGKILL is a power failure to the store, which loses what it had not synced. */
+  /** For tests only: SIGKILL simulates a power failure, so the store loses its unsynced writes. */
   readonly losesPageCache?: boolean;
-  /** Only the store's members run: for experiments on the store alone. */
+  /** Runs only the store's members, for experiments on the store alone. */
   readonly storeOnly?: boolean;
   /** The apiserver options that differ from the default. */
   readonly apiServer?: ApiServerOptions;
-  /** The EncryptionConfiguration of the latest rotation on several machines, which only control planes can decrypt. */
+  /**
+   * The latest EncryptionConfiguration of a multi-machine key rotation, encrypted so that only control planes can read
+   * it.
+   */
   readonly encryptionKeys?: { readonly generation: number; readonly sealed: string };
-  /** Absent: none. Null: it was ended, which other machines must learn. */
+  /** Absent if never set. Null if turned off, so that the change propagates to other machines. */
   readonly backupSchedule?: BackupSchedule | null;
   /** The schedulers' profiles. If this is absent, there is only the default one. */
   readonly schedulerProfiles?: readonly ProfileSettings[];
-  /** The number of requests in a million that begin a trace. If this is absent, none does. */
+  /** The number of requests per million that start a trace. Defaults to 0. */
   readonly traceSamplingPerMillion?: number;
   /** The port of the cluster's own registry on 127.0.0.1, if it has one. */
   readonly registryPort?: number;
@@ -103,7 +103,7 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly joined?: JoinedMachine;
 }
 
-/** The fields in which the machines of one cluster differ. */
+/** The fields that are specific to each machine of a cluster. */
 const machineFields = [
   "version",
   "name",
@@ -125,7 +125,7 @@ const machineFields = [
   "cloud",
   "store",
   "storeMembers",
-  // They may hold the keys of extenders, so they travel with the cluster's keys.
+  // Profiles may contain extenders' private keys, so they are transferred with the cluster's keys instead.
   "schedulerProfiles",
   "registryPort",
   "ports",
@@ -138,7 +138,7 @@ const machineFields = [
   "isRemoved",
 ] as const satisfies readonly (keyof ClusterSpec)[];
 
-/** The cluster's settings, which a machine gets when it joins. Every node and every token can read them: no secrets. */
+/** The settings that a machine receives when it joins. Every node and token can read them, so they hold no secrets. */
 const sharedFields = [
   "clusterId",
   "storeId",
@@ -181,13 +181,13 @@ export function settingsOf(spec: ClusterSettings): ClusterSettings {
   return fieldsWhere(spec, (field) => sharedFields.some((each) => each === field)) as ClusterSettings;
 }
 
-/** The spec with these settings in the place of all its own. Those of a later version are kept for the upgrade. */
+/** Replaces all shared settings in the spec. Unknown fields from a newer version are kept for the upgrade. */
 export function withSettings(spec: ClusterSpec, settings: ClusterSettings): ClusterSpec {
   const isOwn = (field: string) => machineFields.some((each) => each === field);
   return { ...fieldsWhere(spec, isOwn), ...fieldsWhere(settings, (field) => !isOwn(field)) } as ClusterSpec;
 }
 
-/** Whether this machine has joined a cluster without a control plane. It has no keys but its Node's. */
+/** Returns whether this machine joined without a control plane, and so has only its Node's keys. */
 export function isWorkerOnly({ joined, machineId }: Pick<ClusterSpec, "joined" | "machineId">): boolean {
   return joined !== undefined && machineId === undefined;
 }
@@ -210,27 +210,27 @@ export function isHub({ federation }: Pick<ClusterSpec, "federation">): boolean 
 
 export interface BackupSchedule {
   readonly everyMs: number;
-  /** How many backups stay; at least 1. */
+  /** The number of backups to retain, at least 1. */
   readonly keep: number;
 }
 
 export interface CloudSpec {
   readonly name: string;
-  /** An autoscaler keeps their number between these; absent: there is none. */
+  /** The autoscaler's bounds on the worker count. If absent, there is no autoscaler. */
   readonly workers?: { readonly min: number; readonly max: number };
 }
 
-/** A port of this machine that leads to one of the nodes': a Service's NodePort, or a pod's hostPort. */
+/** Forwards a host port to a Service's NodePort or a pod's hostPort. */
 export interface PortMapping {
   readonly listenAddress: string;
   readonly hostPort: number;
   readonly nodePort: number;
-  /** `worker-1`, whatever its Node is called; absent: any that answers. */
+  /** The target worker as `worker-NUMBER`, even if its Node has another name. Defaults to any reachable worker. */
   readonly node?: string;
 }
 
 export interface ExternalStore {
-  /** `tcp:host:port` */
+  /** Each endpoint has the form `tcp:host:port`. */
   readonly endpoints: readonly string[];
   /** Whether the store uses TLS. The CA certificate and the client's certificate and key are then in `pki/`. */
   readonly tls: boolean;

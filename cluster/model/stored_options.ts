@@ -32,6 +32,6 @@ export interface StoreOptions {
   readonly compaction?: CompactionPolicy;
   /** Null: no quota. */
   readonly quotaBytes?: number | null;
-  /** Between two comparisons of the members' data; 0: there is none. */
+  /** The interval between corruption checks. Zero disables them. */
   readonly corruptCheckMs?: number;
 }

@@ -1,6 +1,6 @@
 /**
- * The supervisor's decisions: what to start, what to stop and when to restart. Wanted instances and observed events go in,
- * and time is an argument. `supervisor/pool.ts` carries the decisions out, on real processes or simulated ones.
+ * The supervisor's pure decision logic: what to start, stop and restart. `supervisor/pool.ts` applies the decisions to
+ * real or simulated processes.
  */
 import { backoffMs } from "../../base/backoff.ts";
 import { components, startWaves } from "./components.ts";
@@ -9,20 +9,20 @@ import type { Instance } from "./topology.ts";
 /** A Raft member exits with this code when it was removed from the store. It must not be restarted. */
 export const removedExitCode = 86;
 
-/** Between SIGTERM and SIGKILL. */
+/** The grace period between SIGTERM and SIGKILL. */
 export const stopGraceMs = 5_000;
 
 /** The restart delay doubles, so that a component that cannot start costs little. */
 const restartBackoff = { initialMs: 20, maxMs: 5_000 };
-/** A component that ran this long before it exited starts over with the first delay. */
+/** The restart backoff resets if a component ran at least this long. */
 const restartForgetMs = 10_000;
-/** A standby takes over first: restarting the former leader would compete with it for a core. */
+/** The minimum delay before restarting a former leader, so that it does not compete for CPU with the standby. */
 const takeoverMs = 400;
 
 /** Deferred standbys start this long after the other clients are ready: the rest of `up` takes about as long. */
 export const standbyDelayMs = 500;
 
-/** How long commands wait for deferred standbys. It grows with the time that the others took, for the sake of slow machines. */
+/** Returns how long commands wait for deferred standbys. It scales with the others' startup time, for slow machines. */
 export function standbyPatienceMs(othersTookMs: number): number {
   return Math.max(5_000, othersTookMs);
 }
@@ -102,7 +102,7 @@ export function recordInherited(
   state.readyAfterMs = readyAfterMs;
 }
 
-/** A report of a process that has been replaced since is `stale`, and changes nothing. */
+/** Records a component's report. A report from a replaced process is `stale` and is ignored. */
 export function recordReport(
   state: InstanceState,
   { pid, ready, role, detail }: Report & { readonly pid: number },
@@ -120,7 +120,7 @@ export type ExitDecision =
   | { readonly action: "stale" | "stopped" | "removed" }
   | { readonly action: "restart"; readonly delayMs: number; readonly ranMs: number };
 
-/** @param exit its code is unknown for an inherited process, which is not the supervisor's child */
+/** Records an exit and decides whether to restart. @param exit lacks a code for an inherited process */
 export function recordExit(
   state: InstanceState,
   exit: { readonly pid: number; readonly code?: number | undefined },
@@ -151,8 +151,8 @@ export function needsRestart({ isStopping, pid }: InstanceState): boolean {
 }
 
 /**
- * The instances to start for the first time.
- * @param wave the index of the last wave to start; by default the first in which something is not ready
+ * Returns the instances that are due for their first start.
+ * @param wave the index of the last wave to start, by default the first one that is not ready
  */
 export function dueToStart(all: readonly InstanceState[], wave = firstUnreadyWave(all)): InstanceState[] {
   return all.filter((each) => !each.isDeferred && waveOf(each) <= wave && awaitsFirstStart(each));
@@ -188,7 +188,7 @@ export function reconcile(
   };
 }
 
-/** `rolling` is for a cluster that keeps serving meanwhile. */
+/** Use `rolling` if the cluster must keep serving during the change. */
 export type Pace = "rolling" | "together";
 
 /** The batches in which instances are stopped, clients before servers. Each batch waits for the one before it. */
@@ -200,7 +200,7 @@ export function stopBatches(stopping: readonly InstanceState[], pace: Pace): Ins
   return [clients, ...singly.map((each) => [each]), servers].filter((batch) => batch.length > 0);
 }
 
-/** About how long the clients' wave takes. Until it is over, the servers and the supervisor need what their start loaded. */
+/** Estimates how long the clients' wave takes. Servers and the supervisor postpone their post-start GC until then. */
 export function clientsStartMs(processes: readonly Instance[]): number {
   return Math.min(2_500, 200 * processes.filter(({ kind }) => components[kind].wave === "clients").length);
 }

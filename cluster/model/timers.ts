@@ -28,9 +28,9 @@ export interface ClusterTimers {
 }
 
 const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
-  // Election well above the 19 ms that garbage collection and the 26 ms that a snapshot's fsync may take a member away;
-  // where members are away for longer, they learn to wait longer (store/raft/election_timer.ts). A killed leader is noticed by
-  // the end of its connections, not by this timeout.
+  // The election timeout is well above the pauses for garbage collection (19 ms) and a snapshot's fsync (26 ms), and
+  // adapts to longer ones (store/raft/election_timer.ts). A killed leader is detected sooner, by its closed
+  // connections.
   fast: {
     store: {
       tickMs: 25,
@@ -39,8 +39,8 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       batchesAppends: true,
       rest: { ticks: 10, maxRequests: 12 },
     },
-    // A killed leader's Lease is released by the supervisor; its length only bounds a leader that hangs, and must
-    // outlast what a machine at many times its capacity makes of a renewal.
+    // The supervisor releases a killed leader's Lease, so the duration matters only for a hung leader. It must exceed a
+    // renewal's latency on a heavily overloaded machine.
     leaderElection: { leaseDurationMs: 5_000, renewDeadlineMs: 4_000, retryPeriodMs: 1_000 },
     node: {
       heartbeatMs: 1_000,
@@ -50,10 +50,11 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       pressureTransitionMs: 30_000,
     },
     apiServer: { endpointReconcileMs: 2_000 },
-    // A dead apiserver refuses connections and is left out at once; probes find one that hangs.
+    // A dead apiserver refuses connections and is skipped immediately. Probes are needed only to detect a hung one.
     balancer: { healthPeriodMs: 500, healthTimeoutMs: 1_000 },
   },
-  // For several machines: no timeout is shorter than a few lost packets, and no closed connection reports a machine's end.
+  // For several machines. Every timeout tolerates a few lost packets, and none relies on a dead machine closing
+  // connections.
   network: {
     store: { tickMs: 50, heartbeatTicks: 1, electionTicks: 10 },
     leaderElection: { leaseDurationMs: 7_000, renewDeadlineMs: 6_000, retryPeriodMs: 1_000 },
@@ -85,13 +86,16 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
 
 /** Linux's minimal retransmission timeout. */
 const retransmitMs = 200;
-/** The longest that a client takes to leave a silent apiserver. Not imported, because a store member loads no client. */
+/**
+ * The longest that a client takes to abandon an unresponsive apiserver. It is duplicated, as store members load no
+ * client.
+ */
 export const silentApiServerMs = 7_000;
 
-/** Asserts what lets a cluster ride out the silent loss of a machine. `fast` does not meet this. */
+/** Asserts that a profile tolerates the silent loss of a machine. The `fast` profile does not. */
 function assertSurvivesSilence({ store, leaderElection, node, balancer }: ClusterTimers): void {
   const electionMs = store.tickMs * store.electionTicks;
-  // The timeout with its jitter, twice for a split vote.
+  // Allows for the election timeout plus jitter, twice in case of a split vote.
   const failoverMs = 2 * 1.5 * electionMs;
   const balancerMs = balancer.healthPeriodMs + 2 * balancer.healthTimeoutMs;
   invariant(store.tickMs * store.heartbeatTicks + 2 * retransmitMs < electionMs, "a lost packet causes no election");
@@ -113,7 +117,7 @@ export function timersOf(profile: TimerProfile): ClusterTimers {
   return profiles[profile];
 }
 
-/** The heartbeats of more workers, all at once, would end the store's rest and hold other requests up. */
+/** With more workers, simultaneous heartbeats would wake the store from its idle mode and delay other requests. */
 const alignedWorkersMax = 6;
 
 /** Whether this machine's components send their periodic requests at the same moments (`base/aligned_delay.ts`). */
@@ -126,8 +130,8 @@ export function alignsRequests(
 const hollowBeatsPerSecond = 200;
 
 /**
- * How many times as long as others simulated nodes may be silent. With fast timers many of them beat more slowly:
- * 5,000 heartbeats a second would be all that a cluster does.
+ * Returns the factor that stretches simulated nodes' heartbeat and grace periods. Without it, 5,000 nodes on fast
+ * timers would saturate the cluster with heartbeats.
  */
 export function hollowSlowness({ timers, hollowNodes }: { timers: TimerProfile; hollowNodes: number }): number {
   if (timers === "upstream") return 1;

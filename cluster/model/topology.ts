@@ -34,9 +34,9 @@ export interface Instance {
   readonly number: number;
   /** The worker that it serves; null for the control plane. */
   readonly worker: Worker | null;
-  /** Where it serves, or "" for a pure client. `unix:` paths are relative to the data directory. */
+  /** The serving address, or "" for a pure client. `unix:` paths are relative to the data directory. */
   readonly address: string;
-  /** Where it serves other instances of its kind. */
+  /** The address on which it serves its peers. */
   readonly peerAddress: string | null;
   readonly metricsUrl: string | null;
 }
@@ -49,14 +49,14 @@ export interface Machine {
   readonly address: string | null;
   /** The port of its balancer, on the loopback and at `address`. */
   readonly apiPort: number;
-  /** In the order of starting and listing. Of another machine, only those that this one dials. */
+  /** The instances in start order. For a remote machine, only those that this machine dials. */
   readonly instances: readonly Instance[];
 }
 
 export interface Topology {
   /** The machine whose spec this is. */
   readonly local: Machine;
-  /** The machines that the spec knows: the local one and those with a control plane. Others are known by their Nodes. */
+  /** The local machine and those with a control plane. Other machines are known only through their Nodes. */
   readonly machines: readonly Machine[];
 }
 
@@ -102,7 +102,7 @@ export function tcpEndpoint({ address }: Pick<Instance, "address">): TcpEndpoint
   return { host, port: Number(port), address: `tcp:${host}:${port}` };
 }
 
-/** Where this machine's components find the API. The apiservers of other machines are behind its balancer. */
+/** Returns the API URLs for this machine's components. Remote apiservers are reached through the local balancer. */
 export function apiServerUrls(spec: ClusterSpec): string[] {
   const urls = sharedInstances(spec, "apiserver").map(({ address }) => address);
   return spec.machineId === undefined ? urls : [...urls, instance(spec, "balancer", "balancer").address];
@@ -115,7 +115,7 @@ export function raftMembersOf(spec: ClusterSpec): ReturnType<typeof raftMemberOf
   return [own, ...otherMachines(spec)].flatMap((each) => each.members.map((member) => publishedMember(each, member)));
 }
 
-/** For each published address of a member on this machine, its unix socket. */
+/** Maps each local member's published addresses to its Unix sockets. */
 export function localMemberAddresses(spec: ClusterSpec): Map<string, string> {
   const own = ownMachine(spec);
   return new Map(
@@ -145,20 +145,20 @@ export function gatewayUrl(spec: ClusterSpec, member: string): string | null {
   return instancesOfKind(spec, "etcd").find((each) => each.number === number)?.address ?? null;
 }
 
-/** The workers of this machine, in ascending order. A machine that has joined a cluster has one, of any name. */
+/** Returns this machine's workers in ascending order. A joined machine has exactly one, with an arbitrary name. */
 export function workersOf(spec: ClusterSpec): Worker[] {
   const { joined } = spec;
   if (joined !== undefined) return [{ ...workerOf(spec, joined.number), node: joined.node }];
   return workerNumbers(spec).map((number) => workerOf(spec, number));
 }
 
-/** A worker of the first machine, whether or not it is in the spec now. */
+/** Returns a worker of the first machine by number, even if the spec does not currently include it. */
 export function workerOf(spec: ClusterSpec, number: number): Worker {
   const index = number - 1;
   return { node: workerName(spec, number), number, address: nodeAddress(spec, index), podCidr: podCidr(spec, index) };
 }
 
-/** An instance per control plane or per store member, whether or not it is in the spec now. */
+/** Returns a control-plane or store instance by number, even if the spec does not currently include it. */
 export function numberedInstance(spec: ClusterSpec, kind: ComponentKind, number: number): Instance {
   return instance(spec, kind, `${kind}-${number}`, number);
 }
@@ -186,7 +186,7 @@ function isEnabled(spec: ClusterSpec, kind: ComponentKind): boolean {
   if (spec.isRemoved) return false;
   if (isWorkerOnly(spec) && per !== "machine" && per !== "worker") return false;
   if (spec.joined !== undefined && per === "cluster") return false;
-  // The kubelets of a leaving machine would register again the Nodes that are being deleted.
+  // On a leaving machine, kubelets would re-register the Nodes that are being deleted.
   if (ownMachine(spec)?.state === "leaving" && (per === "worker" || per === "cluster")) return false;
   if (spec.storeOnly === true && !isRaftMember) return false;
   return isEnabled?.(spec) ?? true;
@@ -228,7 +228,7 @@ function instance(
   };
 }
 
-/** Returns a look-up of the process that listens at an address (`unix:PATH` or `tcp:HOST:PORT`), or null for none. */
+/** Returns a function that maps a listen address (`unix:PATH` or `tcp:HOST:PORT`) to its process name, or null. */
 export function listenerLookup(spec: ClusterSpec): (address: string) => string | null {
   const names = new Map<string, string>();
   // Control planes may be added after the calling process has started.
@@ -236,6 +236,6 @@ export function listenerLookup(spec: ClusterSpec): (address: string) => string |
     if (address !== "") names.set(address.startsWith("https:") ? tcpEndpoint({ address }).address : address, name);
     if (peerAddress !== null) names.set(peerAddress, name);
   }
-  // So may store members, whose numbers are never reused.
+  // Store members may be added later too, with unbounded numbers, so their sockets are matched by pattern.
   return (address) => names.get(address) ?? /^unix:run\/(store-\d+)(?:\.peer)?\.sock$/.exec(address)?.[1] ?? null;
 }

@@ -17,13 +17,13 @@ export interface ChildMessage {
 }
 
 export interface EnvtestOptions {
-  /** Default `api`: an apiserver alone. */
+  /** Defaults to `api`, which runs only an apiserver. */
   readonly mode?: EnvtestMode;
 }
 
 const errorLengthMax = 8_000;
 
-/** An apiserver with its store in memory, in one process. */
+/** Starts an apiserver with an in-memory store in a child process. */
 export function startEnvtest({ mode = "api" }: EnvtestOptions = {}): Promise<LiveCluster> {
   const entry = isCompiled() ? `${packagedEnvtestBundle}/envtest.js` : "cluster/entry/envtest.ts";
   return startChild(entry, ["standalone", String(process.pid), mode]);
@@ -39,7 +39,7 @@ async function startChild(
   onProgress?: (progress: Progress) => void,
 ): Promise<LiveCluster> {
   const flags = ["run", "--allow-all", "--quiet", "--no-check", `--config=${programFile("deno.json")}`, engineFlags];
-  // In a session of its own, so that Ctrl-C does not interrupt it while it cleans up.
+  // The child gets its own session, so that Ctrl-C does not interrupt its cleanup.
   const child = spawn(findDeno(), [...flags, programFile(entry), ...args], {
     detached: true,
     env: { DENO_NO_UPDATE_CHECK: "1", ...process.env },

@@ -1,11 +1,13 @@
 import { createRequire } from "node:module";
 import process from "node:process";
 
-/** The Deno that runs this, or else the one that npm installed with the package. @throws Error that says what to do */
+/**
+ * Returns the current Deno executable, or else the one that npm installed with the package. @throws Error with advice
+ */
 export function findDeno(): string {
   if (process.versions["deno"] !== undefined) return process.execPath;
   try {
-    // This also works where npm ran no install scripts, and where nothing can be written.
+    // This works even if npm skipped install scripts or the filesystem is read-only.
     return createRequire(import.meta.url)("deno/install_api.cjs").runInstall();
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message.split("\n")[0] : String(cause);

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import process from "node:process";
 
-/** `sauropod-kind` of the npm package: `sauropod kind` as one word, for tools that take the path of kind. */
+/** The npm package's `sauropod-kind` executable, which runs `sauropod kind` for tools that need a path to kind. */
 process.argv.splice(2, 0, "kind", "--");
 await import("./launcher.ts");

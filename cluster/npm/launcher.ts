@@ -7,7 +7,7 @@ import { engineFlags } from "../model/mod.ts";
 import { findDeno } from "./find_deno.ts";
 import { startedAs } from "./started_as.ts";
 
-/** `sauropod` of the npm package: runs the CLI on the Deno that npm installed with it. */
+/** The npm package's `sauropod` executable, which runs the CLI on the Deno that npm installed. */
 
 function denoOrExit(): string {
   try {
@@ -28,7 +28,7 @@ const child = spawn(denoOrExit(), [...flags, engineFlags, file("cluster/main.js"
     SAUROPOD_COMMAND: startedAs(dirname(file("deno.json")), process.env),
   },
 });
-// The terminal's Ctrl-C reaches both, and the CLI says how it ends; other signals are meant for it alone.
+// The terminal sends Ctrl-C to the child too, which picks the exit code. Other signals must be forwarded.
 process.on("SIGINT", () => {});
 for (const signal of ["SIGTERM", "SIGHUP"] as const) process.on(signal, () => void child.kill(signal));
 child.on("error", (error) => {

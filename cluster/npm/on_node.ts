@@ -1,4 +1,4 @@
-/** This module is `import "sauropod"` for a Node program: `mod.ts`, with clusters run by a child process. */
+/** The package's entry point on Node. It mirrors `mod.ts`, but runs clusters in a child process. */
 import { startClusterInChild, startEnvtest } from "./child_cluster.ts";
 
 export * as resources from "../../api/resources.ts";

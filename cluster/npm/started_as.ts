@@ -2,20 +2,20 @@ import { readFileSync, realpathSync } from "node:fs";
 import { delimiter, join } from "node:path";
 
 /**
- * The command that started this program, as its user would type it again: `sauropod` where it is installed, else `npx` and
- * what npx was given, which may be a file or a repository.
- * @param directory of this package's files
+ * Returns the command that the user would type to run this again: `sauropod` if it is on the PATH, or else `npx` with
+ * its original package argument, which may be a file or a repository.
+ * @param directory this package's directory
  */
 export function startedAs(directory: string, env: Readonly<Record<string, string | undefined>>): string {
   if (env["SAUROPOD_COMMAND"]) return env["SAUROPOD_COMMAND"];
   const [project, inside] = directory.split(/[\\/]node_modules[\\/]/);
-  const asked = project === undefined || inside === undefined ? undefined : askedOfNpx(project);
+  const asked = project === undefined || inside === undefined ? undefined : npxPackageArgument(project);
   if (asked !== undefined) return `npx ${/[\s"'$&|;<>()*?#]/.test(asked) ? `'${asked}'` : asked}`;
   return isOnPath(directory, env["PATH"] ?? "") ? "sauropod" : "npx sauropod";
 }
 
-/** npx writes down for what it made a project of its own. */
-function askedOfNpx(project: string): string | undefined {
+/** Returns the package argument that npx recorded in its temporary project. */
+function npxPackageArgument(project: string): string | undefined {
   try {
     const value: unknown = JSON.parse(readFileSync(join(project, "package.json"), "utf8"))._npx?.packages?.[0];
     return typeof value === "string" ? value : undefined;

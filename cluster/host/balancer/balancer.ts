@@ -14,17 +14,15 @@ import { FirstToAnswer } from "./first_to_answer.ts";
 import { listenWhenPossible } from "./outside_listener.ts";
 
 export interface BalancerConfig {
-  /** `tcp:127.0.0.1:6443`, `unix:run/api.sock`: clients come by any of them. */
+  /** The addresses to accept clients on, such as `tcp:127.0.0.1:6443` or `unix:run/api.sock`. */
   readonly listen: readonly string[];
-  /** Addresses for other machines. They lead only to local backends, so that two balancers cannot form a loop. */
+  /** Listen addresses for other machines. They use only local backends, so that two balancers cannot form a loop. */
   readonly listenOutside?: readonly string[];
-  /** Each apiserver, or another machine's balancer: where it takes TCP and the URL that its health is asked at. */
+  /** The apiservers and other machines' balancers, each with its TCP address and health-check URL. */
   readonly backends: readonly { readonly address: string; readonly url: string; readonly isRemote?: boolean }[];
-  /**
-   * Returns the current backends, and is called for every round of health checks. If it is absent they never change.
-   */
+  /** Returns the current backends after every health check. If omitted, the backends never change. */
   readonly currentBackends?: () => BalancerConfig["backends"];
-  /** PEM of the authority that signed the apiservers' certificates. */
+  /** The PEM certificate of the CA that signed the apiservers' certificates. */
   readonly ca: string;
   readonly timers: { readonly healthPeriodMs: number; readonly healthTimeoutMs: number };
 }
@@ -33,16 +31,14 @@ interface Backend {
   readonly address: string;
   readonly url: string;
   readonly isRemote?: boolean;
-  /** It is no longer among the current backends, and only keeps its connections. */
+  /** Set if the backend was removed from the configuration but still has open connections. */
   isGone?: boolean;
   healthy: boolean;
-  /**
-   * Whether the backend's health dates from a time without clients, and a probe for the first new client is under way.
-   */
+  /** Set while the first probe after an idle period is running, because `healthy` may be outdated. */
   isStale?: boolean;
-  /** Monotonic milliseconds of its last life sign: an answer to a probe, whatever it says, or a byte to any client. */
+  /** The monotonic time of the backend's last activity: any probe response, or any byte sent to a client. */
   heardAt: number;
-  /** Open connections that go through it. */
+  /** The open connections to this backend. */
   readonly sessions: Set<Session>;
 }
 
@@ -51,22 +47,21 @@ interface Session {
   readonly server: ByteConnection;
 }
 
-/** A backend that is silent for so many health timeouts loses its connections; a busy one is slow but not silent. */
+/** A backend's connections are closed after it sends nothing for this many health timeouts. */
 const silentTimeouts = 2;
-/** After so many health periods without a client, a healthy backend is probed only once in as many. */
+/** After this many health periods without clients, healthy backends are probed this many times less often. */
 export const restPeriods = 10;
-/** How long the first clients after a rest wait for the slower backends' probes, so that they are spread over all. */
+/** How long the first clients after an idle period wait for the slower probes, so that load is spread evenly. */
 const wakeMs = 50;
-/** More clients than this wait in the kernel's accept queue or are turned away. */
+/** Connections beyond this limit are closed or wait in the kernel's accept queue. */
 const sessionsMax = 4_096;
 /** A userspace splice moves 1.8 GB/s with a buffer of this size (docs/adr). Allocated per direction while in use. */
 export const bufferBytes = 64 * 1024;
 
 /**
- * Spreads connections over the healthy apiservers and passes TLS through untouched, so that one address survives the
- * death of any apiserver. A dead one's connections end by themselves. One that answers late or says that it is not ready
- * gets no new ones but keeps its watches; one that says nothing at all any more (paused, say) loses them, provided that
- * there is another to go to: on a machine too busy to answer any probe, cutting everyone off would only add to the work.
+ * Balances TCP connections over the healthy apiservers without terminating TLS. A slow or unready backend gets no new
+ * connections but keeps its watches. A completely silent one (paused, for example) has its connections closed, but only
+ * if another backend is available: on an overloaded machine, disconnecting all clients would add load.
  */
 export function startBalancer(
   config: BalancerConfig,
@@ -83,14 +78,14 @@ export function startBalancer(
   const health: HttpClient = network.http.client({ tls: { ca: config.ca }, http2: false, direct: true });
   const stopping = new AbortController();
   const probes = new Map<Backend, Timer>();
-  /** The backends whose next probe is far off. */
-  const resting = new Set<Backend>();
+  /** The backends that are on the slower, idle probe schedule. */
+  const idleBackends = new Set<Backend>();
   let waking = Promise.resolve();
   let lastClientAt = clock.monotonic();
   let next = 0;
 
   /** Runs `body` with a signal that aborts when the balancer stops or the health timeout has passed. */
-  async function bounded<T>(body: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  async function withHealthTimeout<T>(body: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const controller = new AbortController();
     const abort = () => controller.abort(new DOMException("Gave up waiting for an apiserver", "TimeoutError"));
     const timer = timers.schedule(config.timers.healthTimeoutMs, abort);
@@ -104,8 +99,8 @@ export function startBalancer(
   }
 
   /**
-   * Healthy ones first, by turns; then the rest: an unknown backend is better than none. Local ones are preferred, since
-   * their connections outlive the loss of another machine.
+   * Returns the backends in dial order: healthy ones round-robin, then the rest as a last resort. Local backends are
+   * preferred, because their connections survive the loss of another machine.
    */
   function candidates(isOutside: boolean): Backend[] {
     const turn = next++;
@@ -118,7 +113,7 @@ export function startBalancer(
 
   async function accept(client: ByteConnection, isOutside: boolean): Promise<void> {
     lastClientAt = clock.monotonic();
-    if (resting.size > 0) waking = wake();
+    if (idleBackends.size > 0) waking = wake();
     await waking;
     if (stopping.signal.aborted) return client.close();
     const open = backends.reduce((sum, each) => sum + each.sessions.size, 0);
@@ -130,7 +125,7 @@ export function startBalancer(
     const session: Session = { client, server: new FirstToAnswer(first.server, dialNext) };
     async function dialNext(): Promise<ByteConnection | null> {
       const next = await dialFirst(untried);
-      // No longer there: it has ended meanwhile.
+      // `delete` returns false if the session ended during the dial.
       if (next !== null && backend.sessions.delete(session)) {
         backend = next.backend;
         backend.sessions.add(session);
@@ -144,12 +139,12 @@ export function startBalancer(
     lastClientAt = clock.monotonic();
   }
 
-  /** Probes the resting backends now. Resolves when all have a result, or one has and the others are late. */
+  /** Probes the idle backends now. Resolves when all have finished, or when one has and `wakeMs` has passed. */
   async function wake(): Promise<void> {
-    const results = [...resting].map((backend) => {
+    const results = [...idleBackends].map((backend) => {
       probes.get(backend)?.cancel();
       backend.isStale = true;
-      backend.heardAt = clock.monotonic(); // It was not asked, so it has not been silent.
+      backend.heardAt = clock.monotonic(); // Idle time without probes does not count as silence.
       return probe(backend);
     });
     const late = Promise.withResolvers<void>();
@@ -158,18 +153,18 @@ export function startBalancer(
     timer.cancel();
   }
 
-  /** Never among several machines: a probe over a network is too slow for a client to wait for. */
+  /** Returns whether probing may slow down. It never does with remote backends, whose probes would delay a client. */
   function isUnused(): boolean {
     return clock.monotonic() - lastClientAt > restPeriods * config.timers.healthPeriodMs &&
       backends.every(({ sessions, isRemote }) => sessions.size === 0 && !isRemote);
   }
 
-  /** Takes backends from the list until one takes a connection. */
+  /** Removes and dials backends from the list until one accepts the connection. */
   async function dialFirst(untried: Backend[]): Promise<{ backend: Backend; server: ByteConnection } | null> {
     for (let backend = untried.shift(); backend !== undefined; backend = untried.shift()) {
       const { address } = backend;
       try {
-        return { backend, server: await bounded((signal) => network.streams.dial(address, { signal })) };
+        return { backend, server: await withHealthTimeout((signal) => network.streams.dial(address, { signal })) };
       } catch {
         setHealth(backend, false);
       }
@@ -200,11 +195,11 @@ export function startBalancer(
   }
 
   async function probe(backend: Backend): Promise<void> {
-    resting.delete(backend);
+    idleBackends.delete(backend);
     try {
-      const healthy = await bounded(async (signal) => {
+      const healthy = await withHealthTimeout(async (signal) => {
         const response = await health.fetch(`${backend.url}/readyz`, { signal });
-        // Read, not cancelled: that would end the connection, and the next probe would begin with a handshake.
+        // Read the body, because cancelling it would close the connection and cost the next probe a handshake.
         await response.arrayBuffer();
         backend.heardAt = clock.monotonic();
         return response.ok;
@@ -215,15 +210,15 @@ export function startBalancer(
       cutOffSilent(backend);
     }
     if (stopping.signal.aborted) return;
-    follow(config.currentBackends?.() ?? backends);
+    updateBackends(config.currentBackends?.() ?? backends);
     if (!backends.includes(backend)) return void probes.delete(backend);
-    if (backend.healthy && isUnused()) resting.add(backend);
-    const periodMs = config.timers.healthPeriodMs * (resting.has(backend) ? restPeriods : 1);
+    if (backend.healthy && isUnused()) idleBackends.add(backend);
+    const periodMs = config.timers.healthPeriodMs * (idleBackends.has(backend) ? restPeriods : 1);
     probes.set(backend, timers.schedule(periodMs, () => void probe(backend)));
   }
 
-  /** One that has gone is forgotten once its last connection has ended. */
-  function follow(current: BalancerConfig["backends"]): void {
+  /** Updates the backend list. A removed backend is dropped once its last connection has closed. */
+  function updateBackends(current: BalancerConfig["backends"]): void {
     const isAmong = (list: typeof current, { url }: typeof current[number]) => list.some((each) => each.url === url);
     const added = current.filter((each) => !isAmong(backends, each)).map(newBackend);
     for (const backend of backends) backend.isGone = !isAmong(current, backend);

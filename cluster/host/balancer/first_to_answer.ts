@@ -1,20 +1,20 @@
 import { concatBytes } from "../../../base/bytes.ts";
 import type { Address, ByteConnection } from "../../../platform/mod.ts";
 
-/** A TLS record's most. A client that says more before it is answered stays with its server. */
+/** The maximum TLS record size. A client that sends more before the first response cannot fail over. */
 const openingBytesMax = 16 * 1024;
 
 /**
- * A connection that goes on to the next server when one hangs up before it has said a byte, as one does that stops with
- * clients in its accept queue. What the client has said so far is said again: the opening of a TLS handshake has no effect.
+ * A connection that fails over to the next server if the current one closes before sending a byte, as happens to
+ * clients in a stopping server's accept queue. The client's bytes are replayed, which is safe for a TLS ClientHello.
  */
 export class FirstToAnswer implements ByteConnection {
   readonly #dialNext: () => Promise<ByteConnection | null>;
   #server: ByteConnection;
-  /** Null: the connection stays where it is. */
+  /** The client bytes buffered for replay, or null once failover is no longer possible. */
   #opening: Uint8Array | null = new Uint8Array(0);
 
-  /** @param dialNext null: there is no other */
+  /** @param dialNext connects to the next server, or resolves to null if none is left */
   constructor(first: ByteConnection, dialNext: () => Promise<ByteConnection | null>) {
     this.#server = first;
     this.#dialNext = dialNext;
@@ -27,7 +27,7 @@ export class FirstToAnswer implements ByteConnection {
   async read(into: Uint8Array): Promise<number | null> {
     while (this.#opening !== null) {
       const count = await this.#server.read(into).catch(() => null);
-      if (count !== null || !await this.#moveOn()) {
+      if (count !== null || !await this.#failOver()) {
         this.#opening = null;
         return count;
       }
@@ -41,7 +41,7 @@ export class FirstToAnswer implements ByteConnection {
       return this.#server.write(bytes);
     }
     this.#opening = concatBytes([this.#opening, bytes]);
-    return this.#server.write(bytes).catch(() => {}); // the read meets the same end, and moves on
+    return this.#server.write(bytes).catch(() => {}); // The pending read sees the same failure and fails over.
   }
 
   closeWrite(): Promise<void> {
@@ -54,9 +54,9 @@ export class FirstToAnswer implements ByteConnection {
     this.#server.close();
   }
 
-  async #moveOn(): Promise<boolean> {
+  async #failOver(): Promise<boolean> {
     const next = this.#opening === null ? null : await this.#dialNext();
-    // The client may have gone while it was dialled.
+    // The client may have disconnected during the dial.
     if (next === null || this.#opening === null) {
       next?.close();
       return false;

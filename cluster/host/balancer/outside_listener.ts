@@ -4,8 +4,8 @@ import type { Listener, Platform } from "../../../platform/mod.ts";
 const retryMs = 2_000;
 
 /**
- * Listens at an address of the host, which a laptop has only on some networks. If the first attempt fails, it keeps trying in
- * the background, so that the cluster works on the loopback meanwhile.
+ * Listens on a host address that may be temporarily absent, as on a laptop that changes networks. After a failure it
+ * retries in the background, so that the cluster stays usable on loopback.
  */
 export async function listenWhenPossible(
   listen: () => Promise<Pick<Listener, "close">>,

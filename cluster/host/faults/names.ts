@@ -9,9 +9,9 @@ function hasLink(a: Instance, b: Instance): boolean {
 }
 
 interface Side {
-  /** Named one by one. */
+  /** The instances selected by name. */
   readonly named: readonly Instance[];
-  /** All of a kind. */
+  /** The instances selected by kind. */
   readonly ofKind: readonly Instance[];
 }
 
@@ -35,7 +35,7 @@ function resolveSide(text: string, instances: readonly Instance[], leader: strin
   return { named, ofKind };
 }
 
-/** The components that `text` names: names, kinds (all of one) and `leader` (the store's), separated by commas. */
+/** Resolves a comma-separated list of component names, kinds and `leader` (the store's leader). */
 export function resolveNames(
   text: string,
   instances: readonly Instance[],
@@ -46,9 +46,9 @@ export function resolveNames(
 }
 
 /**
- * The sides of `['A|B']` or `['A', 'B']`. A kind means those of it that no side names; one side alone stands against all
- * other components.
- * @throws CliError when a component is on two sides
+ * Resolves `['A|B']` or `['A', 'B']` into sides. A kind excludes instances that any side lists by name. A single side
+ * is paired with all other components.
+ * @throws CliError if a component is on two sides
  */
 export function resolveSides(
   groups: readonly string[],
@@ -67,9 +67,9 @@ export function resolveSides(
 }
 
 /**
- * One rule for each direction of each link between two sides.
- * @param options.oneWay only what an earlier side sends to a later one is disturbed
- * @throws CliError when no link runs between the sides
+ * Returns one rule for each direction of each link between the sides.
+ * @param options.oneWay affects only traffic from an earlier side to a later one
+ * @throws CliError if no link connects the sides
  */
 export function rulesBetween(
   sides: readonly (readonly Instance[])[],
@@ -99,7 +99,7 @@ export function rulesBetween(
   return rules;
 }
 
-/** A fault in words: `store-0 -> store-1 cut`. */
+/** Formats a link fault, such as `store-0 -> store-1 cut`. */
 export function describeLink({ from, to, cut, delayMs, jitterMs, lossRate }: LinkFault): string {
   const words = [
     ...(cut ? ["cut"] : []),
@@ -109,7 +109,7 @@ export function describeLink({ from, to, cut, delayMs, jitterMs, lossRate }: Lin
   return `${from} -> ${to} ${words.join(", ")}`;
 }
 
-/** The faults of a table, a line each; both directions of a link alike in one. */
+/** Formats link faults one per line, merging the two directions of a link if they are identical. */
 export function describeLinks(links: readonly LinkFault[]): string[] {
   const lines: string[] = [];
   const done = new Set<LinkFault>();
@@ -123,7 +123,7 @@ export function describeLinks(links: readonly LinkFault[]): string[] {
   return lines;
 }
 
-/** Every fault of a table, a line each. */
+/** Formats all faults in the table, one per line. */
 export function describeFaults(table: FaultTable): string[] {
   return [...describeLinks(table.links), ...table.disks.map(({ component }) => `${component} disk full`)];
 }

@@ -3,20 +3,20 @@ import type { FrameConnection, Timers } from "../../../platform/mod.ts";
 import { fieldsOf } from "../../system/mod.ts";
 import { asFaultTable, changed, type FaultChange, type FaultTable, isEmpty, noFaults } from "./table.ts";
 
-/** How long a component may take to say that it has the newest table; one that is paused takes longer. */
-const toldMaxMs = 1_000;
+/** How long to wait for the components to acknowledge a new table. A paused component exceeds this. */
+const ackTimeoutMs = 1_000;
 
 export interface PublishResult {
   readonly table: FaultTable;
-  /** Components that run and have not said that they know of it. */
+  /** The running components that have not acknowledged the table. */
   readonly silent: readonly string[];
 }
 
 export interface FaultPublisher {
   readonly table: FaultTable;
-  /** A component asks to be told, now and at every change. Takes over the connection. */
+  /** Sends the table to a component now and after every change. Takes ownership of the connection. */
   subscribe(name: string, connection: FrameConnection): void;
-  /** Resolves when the file is written and every component that listens knows, or has been silent too long. */
+  /** Resolves once the file is written and every subscriber has acknowledged or timed out. */
   change(change: FaultChange): Promise<PublishResult>;
 }
 
@@ -65,7 +65,7 @@ export function createFaultPublisher(
       const check = () => {
         if (silent().length === 0) done();
       };
-      const timer = deps.timers.schedule(toldMaxMs, done);
+      const timer = deps.timers.schedule(ackTimeoutMs, done);
       waiting.add(check);
       check();
     });
@@ -86,7 +86,7 @@ export function createFaultPublisher(
   };
 }
 
-/** The file's text: "" when nothing is wrong. */
+/** Encodes the fault table's file, which is empty if there are no faults. */
 export function encodeTable(table: FaultTable): string {
   return isEmpty(table) ? "" : JSON.stringify(table) + "\n";
 }

@@ -6,16 +6,13 @@ import { type DiskCondition, type LinkRule, rulesMax } from "../../../platform/f
  * version that it has received.
  */
 export interface FaultTable {
-  /** Grows with each change. */
+  /** Incremented on each change. */
   readonly version: number;
   readonly links: readonly (LinkRule & Owned)[];
   readonly disks: readonly (DiskCondition & Owned & { readonly component: string })[];
 }
 
-/**
- * The owner of a fault, who alone heals it: `user` for single faults from the command line, or the name of an
- * experiment's run.
- */
+/** The fault's owner, used to scope healing: `user` for the command line, or the name of an experiment's run. */
 interface Owned {
   readonly owner: string;
 }
@@ -25,12 +22,12 @@ export type DiskFault = FaultTable["disks"][number];
 
 export type FaultChange =
   | { readonly kind: "add"; readonly links: readonly LinkFault[]; readonly disks: readonly DiskFault[] }
-  /** Takes away what `owner` broke; null: everything. */
+  /** Removes the faults of `owner`, or all faults if it is null. */
   | { readonly kind: "heal"; readonly owner: string | null };
 
 export const noFaults: FaultTable = { version: 0, links: [], disks: [] };
 
-/** A later fault of the same direction (or disk) replaces an earlier one. */
+/** Applies a change to the table. A new fault replaces an earlier one on the same link direction or disk. */
 export function changed(table: FaultTable, change: FaultChange): FaultTable {
   const version = table.version + 1;
   if (change.kind === "heal") {
@@ -46,14 +43,14 @@ export function isEmpty(table: FaultTable): boolean {
   return table.links.length === 0 && table.disks.length === 0;
 }
 
-/** The table in `value`, or null when it is none. */
+/** Validates `value` as a fault table. Returns null if it is invalid. */
 export function asFaultTable(value: unknown): FaultTable | null {
   const { version, links, disks } = record(value);
   if (typeof version !== "number" || !isListOf(links, isLinkFault) || !isListOf(disks, isDiskFault)) return null;
   return { version, links, disks };
 }
 
-/** The change in `value`, or null when it is none. */
+/** Validates `value` as a fault change. Returns null if it is invalid. */
 export function asFaultChange(value: unknown): FaultChange | null {
   const { kind, owner, links, disks } = record(value);
   if (kind === "heal" && (owner === null || typeof owner === "string")) return { kind, owner };

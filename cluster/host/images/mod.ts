@@ -11,10 +11,10 @@ import { exists } from "../../system/mod.ts";
 import { hasManyIds, inUserNamespace } from "../rootless/mod.ts";
 import { denoRun, homeDirectory, imageDirectory, ownProgram } from "../../directory/mod.ts";
 
-/** Where Linux distributions keep the authorities that a machine trusts. */
-const bundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"];
+/** The paths of the system CA bundle on common Linux distributions. */
+const caBundlePaths = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"];
 
-/** The images of this machine's user, which all clusters share. */
+/** Opens the per-user image store that all clusters share. */
 export async function openImageStore(
   platform: Platform,
   directory = imageDirectory(),
@@ -28,7 +28,7 @@ export async function openImageStore(
   });
 }
 
-/** Whether this is an ordinary user's own root, who gives files to all ids of a range (rootless/ids.ts). */
+/** Returns whether this process is root in a user namespace with a subordinate ID range (rootless/ids.ts). */
 function isInIdRange(): boolean {
   if (Deno.build.os !== "linux" || Deno.uid() !== 0) return false;
   const map = Deno.readTextFileSync("/proc/self/uid_map");
@@ -37,16 +37,16 @@ function isInIdRange(): boolean {
 
 export function unpackerProgram(): UnpackerProgram {
   const command = denoRun(ownProgram, [], ownProgram.file("cluster/entry/unpack_layers.ts"));
-  // Images have directories that their owner may not write to.
+  // A non-root user needs a user namespace, because images may contain read-only directories.
   const isOrdinary = Deno.build.os === "linux" && Deno.uid() !== 0;
   return {
     ...isOrdinary ? inUserNamespace(command, null) : command,
-    env: given("HOME", "XDG_CACHE_HOME", "DENO_DIR", "PATH"),
+    env: pickEnv("HOME", "XDG_CACHE_HOME", "DENO_DIR", "PATH"),
   };
 }
 
 /** Returns those of the named environment variables that are set. */
-function given(...names: readonly string[]): Record<string, string> {
+function pickEnv(...names: readonly string[]): Record<string, string> {
   return Object.fromEntries(names.flatMap((name) => {
     const value = Deno.env.get(name);
     return value === undefined ? [] : [[name, value]];
@@ -54,12 +54,12 @@ function given(...names: readonly string[]): Record<string, string> {
 }
 
 function registrySettings(home: string): RegistrySettings {
-  const { HOME = "", DOCKER_CONFIG = `${HOME}/.docker`, SSL_CERT_FILE } = given(
+  const { HOME = "", DOCKER_CONFIG = `${HOME}/.docker`, SSL_CERT_FILE } = pickEnv(
     "HOME",
     "DOCKER_CONFIG",
     "SSL_CERT_FILE",
   );
-  const roots = (SSL_CERT_FILE === undefined ? bundles : [SSL_CERT_FILE]).find(exists) ?? null;
+  const roots = (SSL_CERT_FILE === undefined ? caBundlePaths : [SSL_CERT_FILE]).find(exists) ?? null;
   return {
     hosts: [`${home}/certs.d`, "/etc/containerd/certs.d", "/etc/docker/certs.d"],
     dockerConfig: { path: `${DOCKER_CONFIG}/config.json`, env: Deno.env.toObject() },

@@ -20,11 +20,11 @@ import {
 
 /** The changes of {@linkcode addContext}, from which {@linkcode takeContext} restores the exact earlier text. */
 export interface Undo {
-  /** Pieces that were put in, each naming the context, and what stood there before. */
+  /** The inserted text fragments, each with the text that it replaced. Every fragment contains the context's name. */
   readonly pieces: readonly Piece[];
-  /** The same for the line that says which context is current. */
+  /** The edit made to the `current-context` line. */
   readonly currentPiece: Piece | null;
-  /** The context that was current; "" for none, or none that there was. */
+  /** The previous current context, or "" if it was unset or did not exist. */
   readonly current: string;
 }
 
@@ -38,9 +38,10 @@ const lists = ["clusters", "contexts", "users"] as const;
 type List = typeof lists[number];
 
 /**
- * The text of a kubeconfig with a context, its cluster and its user added, and made current. Every other character stays:
- * comments, quotes, order, indentation, line ends. @param text null for no file yet
- * @throws YamlTextError when that is not possible
+ * Adds a context with its cluster and user to a kubeconfig, and makes it current. All other text is preserved:
+ * comments, quotes, order, indentation and line endings.
+ * @param text null if the file does not exist yet
+ * @throws YamlTextError if the text cannot be edited safely
  */
 export function addContext(text: string | null, context: KubeContext): { readonly text: string; readonly undo: Undo } {
   const added = mergeContext(null, context);
@@ -53,20 +54,22 @@ export function addContext(text: string | null, context: KubeContext): { readonl
     : [...lists.flatMap((list) => addItem(map, list, added[list])), ...missingKeys(map, added)];
   const result = applyEdits(text, current === null ? edits : [...edits, current]);
   const after = requireSame(map, result, name);
-  if (currentOf(after.value) !== name || known(after.value, name) === "") throw new YamlTextError(unfit);
+  if (currentOf(after.value) !== name || existingContext(after.value, name) === "") {
+    throw new YamlTextError(uneditableMessage);
+  }
   const pieceOf = ({ at, remove, insert }: Edit) => ({ now: insert, before: text.slice(at, at + remove) });
   const undo = {
     pieces: edits.map(pieceOf),
     currentPiece: current === null ? null : pieceOf(current),
-    current: known(map.value, currentOf(map.value)),
+    current: existingContext(map.value, currentOf(map.value)),
   };
   return { text: result, undo };
 }
 
 /**
- * The text without the context, its cluster and its user. The text they were added to comes back, also when others were
- * added or changed meanwhile; a file that was written anew since loses the entries alone.
- * @throws YamlTextError when the file is not one that can be changed
+ * Removes a context with its cluster and user. With `undo`, the original text is restored exactly, even if other
+ * entries changed since. If the file was reformatted, only the entries are removed.
+ * @throws YamlTextError if the text cannot be edited safely
  */
 export function takeContext(text: string, name: string, undo: Undo | null): string {
   const before = readTextMap(text);
@@ -77,13 +80,15 @@ export function takeContext(text: string, name: string, undo: Undo | null): stri
     const gone = entries(map.value, list).flatMap((each, i) => each["name"] === name ? [i] : []);
     return pair === undefined ? [] : withoutItems(undone, pair, new Set(gone));
   });
-  const current = currentOf(map.value) === name ? setCurrent(map, known(map.value, undo?.current ?? "")) : null;
+  const current = currentOf(map.value) === name
+    ? setCurrent(map, existingContext(map.value, undo?.current ?? ""))
+    : null;
   const result = applyEdits(undone, current === null ? edits : [...edits, current]);
   requireSame(before, result, name);
   return result;
 }
 
-/** The cluster, the context and the user of that name in a kubeconfig; each is absent if there is no such entry. */
+/** Returns the kubeconfig's cluster, context and user entries of that name, omitting any that are missing. */
 export function entriesNamed(text: string, name: string): { cluster?: Fields; context?: Fields; user?: Fields } {
   const { value } = readTextMap(text);
   return Object.fromEntries(lists.flatMap((list) => {
@@ -92,21 +97,22 @@ export function entriesNamed(text: string, name: string): { cluster?: Fields; co
   }));
 }
 
-/** Whether the text is a kubeconfig without any cluster, context and user. */
+/** Returns true if the kubeconfig has no clusters, contexts or users. */
 export function holdsNothing(text: string): boolean {
   const { value } = readTextMap(text);
   return lists.every((list) => entries(value, list).length === 0);
 }
 
-const unfit = "its form does not allow a change that leaves all else as it is";
+const uneditableMessage = "its form does not allow a change that leaves all else as it is";
 const nothingBefore: Undo = { pieces: [], currentPiece: null, current: "" };
 
-/** Puts back what was there, piece by piece, where it is still to be found. */
+/** Restores the original text of each inserted fragment that can still be found. */
 function undoPieces(map: TextMap, { pieces, currentPiece, current }: Undo, name: string): string {
-  // The context that was current before may have been removed since, as those of our other clusters are.
-  const isBack = currentOf(map.value) === name && (current === "" || known(map.value, current) !== "");
+  // Restore the previous current context only if it still exists.
+  const canRestoreCurrent = currentOf(map.value) === name &&
+    (current === "" || existingContext(map.value, current) !== "");
   let { text } = map;
-  for (const { now, before } of currentPiece !== null && isBack ? [...pieces, currentPiece] : pieces) {
+  for (const { now, before } of currentPiece !== null && canRestoreCurrent ? [...pieces, currentPiece] : pieces) {
     const at = text.indexOf(now);
     if (at >= 0 && !text.includes(now, at + 1)) text = text.slice(0, at) + before + text.slice(at + now.length);
   }
@@ -126,7 +132,7 @@ function whole(text: string, added: Fields): Edit {
   return { at: text.length, remove: 0, insert };
 }
 
-/** An item at the head of its list: what follows the last one, comments above all, may belong to anything. */
+/** Inserts the item at the start of its list, because comments after the last item may belong to something else. */
 function addItem(map: TextMap, key: List, items: unknown): Edit[] {
   const pair = pairOf(map, key);
   const { text, root } = map;
@@ -152,7 +158,7 @@ function addItem(map: TextMap, key: List, items: unknown): Edit[] {
   return [{ at, remove, insert: newline + indent + block([item], indent, newline) }];
 }
 
-/** Lists that the file does not have, before its first key. */
+/** Inserts the missing top-level keys before the file's first key. */
 function missingKeys(map: TextMap, added: Fields): Edit[] {
   const { text, root } = map;
   const missing = [...lists, "current-context"].filter((key) => pairOf(map, key) === undefined);
@@ -168,12 +174,12 @@ function missingKeys(map: TextMap, added: Fields): Edit[] {
   return [{ at: start, remove: 0, insert: block(fields, indent, newline) + newline + indent }];
 }
 
-/** Every line but the first indented, without a newline at the end. */
+/** Renders block YAML with all lines but the first indented, and no trailing newline. */
 function block(value: unknown, indent: string, newline: string): string {
   return stringify(value, { lineWidth: 0, indentSeq: false }).trimEnd().replaceAll("\n", newline + indent);
 }
 
-/** The edit covers the key, too, so that its text is found again. */
+/** Sets `current-context`. The edit includes the key, so that undo can find its text again. */
 function setCurrent(map: TextMap, name: string): Edit | null {
   const pair = pairOf(map, "current-context");
   if (pair === undefined || map.root === null) return null;
@@ -186,7 +192,7 @@ function setCurrent(map: TextMap, name: string): Edit | null {
   return { at, remove: to - at, insert: text.slice(at, from) + value };
 }
 
-/** False for a null that stands for nothing at all: its place is after any comment. */
+/** Returns false for an implicit null, whose position the parser reports after any trailing comment. */
 function isWritten({ value }: Pair): boolean {
   const [from, to] = rangeOf(value);
   return to > from;
@@ -198,7 +204,7 @@ function entries(config: unknown, list: List): readonly Fields[] {
 }
 
 function fieldsOf(value: unknown): Fields {
-  // Narrowed by the check: an object that is no array has string keys.
+  // The cast is safe, because any non-array object has string keys.
   return typeof value === "object" && value !== null && !Array.isArray(value) ? value as Fields : {};
 }
 
@@ -207,25 +213,27 @@ export function currentOf(config: unknown): string {
   return typeof current === "string" ? current : "";
 }
 
-/** The context's name where there is such a context, else "". */
-function known(config: unknown, name: string): string {
+/** Returns `name` if a context with that name exists, and "" otherwise. */
+function existingContext(config: unknown, name: string): string {
   return entries(config, "contexts").some((each) => each["name"] === name) ? name : "";
 }
 
-/** The last guard: whatever form a file has, what is not ours says the same as before, or nothing is written. */
+/** A final safety check: throws unless the edit left everything but the named context's entries unchanged. */
 function requireSame(before: TextMap, text: string, name: string): TextMap {
   let after: TextMap;
   try {
     after = readTextMap(text);
   } catch (cause) {
-    throw new YamlTextError(unfit, { cause });
+    throw new YamlTextError(uneditableMessage, { cause });
   }
-  if (!isDeepStrictEqual(others(before.value, name), others(after.value, name))) throw new YamlTextError(unfit);
+  if (!isDeepStrictEqual(withoutContext(before.value, name), withoutContext(after.value, name))) {
+    throw new YamlTextError(uneditableMessage);
+  }
   return after;
 }
 
-/** All that is said of other contexts, in full where the text leaves something out. */
-function others(config: unknown, name: string): unknown {
+/** Returns the kubeconfig without the named context's entries, with defaults filled in for comparison. */
+function withoutContext(config: unknown, name: string): unknown {
   const { "current-context": _, ...rest } = fieldsOf(config);
   const kept = lists.map((list) => [list, entries(config, list).filter((each) => each["name"] !== name)]);
   return { apiVersion: "v1", kind: "Config", preferences: {}, ...rest, ...Object.fromEntries(kept) };

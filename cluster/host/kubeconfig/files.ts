@@ -12,7 +12,7 @@ import {
   systemFailure,
 } from "../../system/mod.ts";
 
-/** The user's kubeconfigs in the order in which kubectl reads them: all of `$KUBECONFIG`, else `~/.kube/config`. */
+/** Returns the user's kubeconfig paths in kubectl's order: those in `$KUBECONFIG`, or else `~/.kube/config`. */
 export function kubeconfigPaths(): string[] {
   const named = (Deno.env.get("KUBECONFIG") ?? "").split(delimiter).filter((path) => path !== "");
   if (named.length > 0) return [...new Set(named)];
@@ -20,22 +20,22 @@ export function kubeconfigPaths(): string[] {
   return home === undefined || home === "" ? [] : [`${home}/.kube/config`];
 }
 
-/** Under sudo, the kubeconfig of the calling user, unless KUBECONFIG or HOME say where the context is wanted. */
+/** Under sudo, returns the invoking user's kubeconfig path, unless KUBECONFIG or HOME was overridden. */
 export function callersKubeconfig(): string | undefined {
   const caller = (Deno.env.get("KUBECONFIG") ?? "") === "" ? sudoCaller() : null;
   if (caller === null || Deno.env.get("HOME") !== accountOf(0)?.home) return undefined;
   return `${caller.home}/.kube/config`;
 }
 
-/** Where a new context goes, by kubectl's and kind's rule: the first file that exists, else the last of the list. */
+/** Picks the file for a new context as kubectl and kind do: the first that exists, or else the last. */
 export async function pathForNew(paths: readonly string[]): Promise<string | undefined> {
   for (const path of paths) if (await mayExist(path)) return path;
   return paths.at(-1);
 }
 
 /**
- * The file's text, or null when there is none. A byte-order mark stays in it.
- * @throws CliError when it cannot be read, or is in an encoding that kubectl does not read
+ * Returns the file's text, including any byte-order mark, or null if the file does not exist.
+ * @throws CliError if it is unreadable or in an encoding that kubectl does not support
  */
 export async function readKubeconfig(path: string): Promise<string | null> {
   let bytes: Uint8Array;
@@ -60,14 +60,14 @@ function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16
   return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
 }
 
-/** Encodes a text as the file is encoded now. A text from UTF-16 still begins with its byte-order mark. */
+/** Encodes text in the file's current encoding. Text decoded from UTF-16 still starts with its byte-order mark. */
 async function encodeLike(path: string, text: string): Promise<Uint8Array> {
   const encoding = text.startsWith("\uFEFF") && await mayExist(path) ? encodingOf(await Deno.readFile(path)) : "utf-8";
   const bytes = Buffer.from(text, encoding === "utf-8" ? "utf8" : "utf16le");
   return encoding === "utf-16be" ? bytes.swap16() : bytes;
 }
 
-/** Says why bytes are no text, with the line. */
+/** Explains why the bytes cannot be decoded, including the line number. */
 function whyNoText(bytes: Uint8Array): string {
   try {
     textOfFile(bytes);
@@ -78,7 +78,7 @@ function whyNoText(bytes: Uint8Array): string {
   }
 }
 
-/** @param way what to do about it, besides using another file */
+/** Builds the error for a kubeconfig that cannot be edited. @param way the suggested fix */
 export function cannotChange(path: string, reason: string, cause: unknown, way = "mend it"): CliError {
   return failedError(`Cannot change the kubeconfig ${path}: ${reason}`, {
     hint: `${way}, or set KUBECONFIG to another file`,
@@ -86,7 +86,7 @@ export function cannotChange(path: string, reason: string, cause: unknown, way =
   });
 }
 
-/** @throws CliError when {@linkcode writeKubeconfigText} would fail for lack of rights or a place */
+/** @throws CliError if {@linkcode writeKubeconfigText} would fail because the path is not writable */
 export async function requireWritable(path: string): Promise<void> {
   const target = await realPath(path);
   try {
@@ -103,8 +103,8 @@ export async function requireWritable(path: string): Promise<void> {
 }
 
 /**
- * Replaces the file's text at once where possible, so that a full disk or a crash leaves the old one whole. Symbolic
- * links, the owner and the permissions stay; a file with several names, or one that is mounted alone, is written in place.
+ * Replaces the file atomically where possible, so that a full disk or a crash leaves the old one intact. Symlinks,
+ * owner and mode are preserved. A hard-linked or bind-mounted file is written in place.
  */
 export async function writeKubeconfigText(path: string, text: string): Promise<void> {
   const target = await realPath(path);
@@ -124,7 +124,7 @@ export async function writeKubeconfigText(path: string, text: string): Promise<v
       await Deno.rename(temporary, target);
     } catch (error) {
       await Deno.remove(temporary).catch(() => {});
-      // A file that does not exist yet, or that does not fit on the disk, must not be written in place either.
+      // Do not fall back to an in-place write for a new file or on a full disk.
       if (info === null || isFull(error)) throw error;
       await Deno.writeFile(target, bytes, { create: false });
     }
@@ -142,7 +142,7 @@ function isFull(error: unknown): boolean {
   return error instanceof Error && /No space left|quota exceeded/i.test(error.message);
 }
 
-/** Where the path leads, also when a symbolic link's target is yet to be made. */
+/** Resolves symlinks, including one whose target does not exist yet. */
 export async function realPath(path: string): Promise<string> {
   let at = resolve(path);
   for (let links = 0; links < 40; links++) {

@@ -23,12 +23,12 @@ export function contextName({ name, kindName }: Pick<ClusterSpec, "name" | "kind
   return kindName === undefined ? `sauropod-${name}` : `kind-${kindName}`;
 }
 
-/** Also of a cluster that is not made yet, or whose spec is damaged. */
+/** Returns a cluster's context name, even if the cluster does not exist yet or its spec is damaged. */
 export async function contextNameOf(name: string): Promise<string> {
   return contextName(await readSpec(name).catch(() => null) ?? { name });
 }
 
-/** As kubectl finds it: the first file that names one decides. "" for none. */
+/** Returns the current context from the first file that sets one, as kubectl does, or "" if none does. */
 export async function currentContext(): Promise<string> {
   for (const path of kubeconfigPaths()) {
     const current = await readKubeconfig(path).then((text) => currentOf(readTextMap(text ?? "").value)).catch(() => "");
@@ -48,17 +48,17 @@ async function contextOf(spec: ClusterSpec): Promise<KubeContext> {
   };
 }
 
-/** The form in which kubeadm and kind write keys: some clients read no other, as fabric8's for Java does. */
+/** Converts a key to SEC 1, as kubeadm and kind write it. Some clients, such as fabric8, accept nothing else. */
 function asSec1(pem: string): string {
   return createPrivateKey(pem).export({ type: "sec1", format: "pem" }).toString();
 }
 
-/** A kubeconfig of this cluster alone. @param server its URL for whoever is to have it */
+/** Returns a standalone kubeconfig for this cluster. @param server the API URL to write into it */
 export async function kubeconfigText(spec: ClusterSpec, server = balancerUrl(spec)): Promise<string> {
   return stringify(mergeContext(null, { ...await contextOf(spec), server }), { lineWidth: 0 });
 }
 
-/** Writes the cluster's own file and, with `merge`, its context, made current, into the user's kubeconfig. */
+/** Writes the cluster's own kubeconfig. With `merge`, also adds it to the user's as the current context. */
 export async function writeKubeconfig(
   spec: ClusterSpec,
   options: { readonly merge: boolean; readonly server?: string },
@@ -70,17 +70,17 @@ export async function writeKubeconfig(
   if (path === undefined) return;
   const context = { ...await contextOf(spec), server: options.server ?? balancerUrl(spec) };
   await requireNoForeignEntries(spec.name, context.name);
-  // One file alone has it: kubectl reads the first that does.
+  // Remove the context from the other files, because kubectl uses the first definition it finds.
   for (const other of paths) if (other !== path) await takeFrom(other, spec.name).catch(() => {});
   await mergeInto(path, context, spec.name, layout.kubeconfigUndo);
-  // Both: `kubectl` and `sudo kubectl` read different files.
+  // Update the sudo caller's file too, because `kubectl` and `sudo kubectl` read different files.
   const callers = callersKubeconfig();
   if (callers !== undefined) await mergeInto(callers, context, spec.name, layout.callersKubeconfigUndo);
 }
 
 async function mergeInto(path: string, context: KubeContext, name: string, recordFile: string): Promise<void> {
   await withKubeconfigLock(path, async () => {
-    const { text, without, isOurs } = await look(path, name);
+    const { text, without, isOurs } = await inspectKubeconfig(path, name);
     // The user may have chosen a namespace since the last start.
     const isOwn = await ownerIn(path, name, context.name) === "this cluster";
     const namespace = isOwn ? entriesNamed(text ?? "", context.name).context?.["namespace"] : undefined;
@@ -88,16 +88,17 @@ async function mergeInto(path: string, context: KubeContext, name: string, recor
       path,
       () => addContext(without, { ...context, ...typeof namespace === "string" && { namespace } }),
     );
-    const record: Merged = { path: await realPath(path), isOurs: isOurs || text === null, undo: added.undo };
+    const record: MergeRecord = { path: await realPath(path), isOurs: isOurs || text === null, undo: added.undo };
     await writeTextAtomic(`${dataDirectory(name)}/${recordFile}`, JSON.stringify(record));
     if (added.text !== text) await writeKubeconfigText(path, added.text);
   });
 }
 
 /**
- * To be asked before a cluster is made or started. @param spec null: not made yet
- * @param kindName of a cluster that is not made yet
- * @throws CliError when {@linkcode writeKubeconfig} could not merge the cluster's context
+ * Checks, before a cluster is created or started, that its context can be merged.
+ * @param spec null if the cluster does not exist yet
+ * @param kindName the kind name of a cluster that does not exist yet
+ * @throws CliError if {@linkcode writeKubeconfig} would fail
  */
 export async function requireMergeable(name: string, spec: ClusterSpec | null, kindName?: string): Promise<void> {
   const newName = kindName === undefined ? await contextNameOf(name) : contextName({ name, kindName });
@@ -105,15 +106,15 @@ export async function requireMergeable(name: string, spec: ClusterSpec | null, k
   await requireNoForeignEntries(name, context.name);
   for (const path of [await pathForNew(kubeconfigPaths()), callersKubeconfig()]) {
     if (path === undefined) continue;
-    const { text, without } = await look(path, name, context.name);
+    const { text, without } = await inspectKubeconfig(path, name, context.name);
     const added = change(path, () => addContext(without, context));
     if (added.text !== text) await requireWritable(path);
   }
 }
 
 /**
- * Puts renewed certificates in the place of the old ones, in the cluster's own kubeconfig and in the one that has its
- * context. Nothing else changes, not even which context is current. @param directory of the cluster's data
+ * Replaces renewed certificates in the cluster's own kubeconfig and in the files it was merged into. Nothing else
+ * changes, including the current context. @param directory the cluster's data directory
  */
 export async function renewInKubeconfigs(directory: string, renewed: ReadonlyMap<string, string>): Promise<void> {
   const records = await readRecords(directory);
@@ -134,8 +135,8 @@ export async function renewInKubeconfigs(directory: string, renewed: ReadonlyMap
 }
 
 /**
- * Takes the context out of the user's kubeconfigs again; a file made for it alone goes with it. Idempotent.
- * @returns a sentence for each file that could not be changed: a cluster must not stay for the sake of its context
+ * Removes the context from the user's kubeconfigs, and deletes a file that was created only for it. Idempotent.
+ * @returns a message for each file that could not be changed, since that must not block the cluster's removal
  */
 export async function removeKubeconfig(name: string): Promise<string[]> {
   const problems: string[] = [];
@@ -157,7 +158,9 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
   return problems;
 }
 
-/** @param name of the cluster @throws CliError if the file cannot be read */
+/**
+ * Determines who owns the context's entries in a file. @param name the cluster's name @throws CliError if unreadable
+ */
 async function ownerIn(path: string, name: string, context: string): Promise<EntryOwner> {
   const text = await readKubeconfig(path);
   if (text === null || !text.includes(context)) return "none";
@@ -166,8 +169,9 @@ async function ownerIn(path: string, name: string, context: string): Promise<Ent
 }
 
 /**
- * Another program's entry may hold the only copy of its credentials. In any file of `KUBECONFIG` it would also hide ours,
- * or be hidden by it. The context of another home's cluster is taken over: that cluster's `start` writes it again.
+ * Fails if another program's entry has this name in any `KUBECONFIG` file. It may hold the only copy of its
+ * credentials, and one entry would shadow the other. A context from another Sauropod home may be overwritten, because
+ * `start` writes it again.
  */
 async function requireNoForeignEntries(name: string, context: string): Promise<void> {
   for (const path of [...kubeconfigPaths(), callersKubeconfig()]) {
@@ -181,10 +185,10 @@ async function requireNoForeignEntries(name: string, context: string): Promise<v
 }
 
 async function takeFrom(path: string, name: string): Promise<void> {
-  // Looked at first without the lock: what never had the context is not touched at all.
+  // Check before locking, so that a file without the context is never touched.
   if (!(await readKubeconfig(path))?.includes(await contextNameOf(name))) return;
   await withKubeconfigLock(path, async () => {
-    const { text, without, isOurs } = await look(path, name);
+    const { text, without, isOurs } = await inspectKubeconfig(path, name);
     if (without === null || without === text) return;
     if (isOurs && change(path, () => holdsNothing(without))) await Deno.remove(await realPath(path));
     else await writeKubeconfigText(path, without);
@@ -192,31 +196,31 @@ async function takeFrom(path: string, name: string): Promise<void> {
 }
 
 /** The record of the last merge, which is kept in the cluster's directory. */
-interface Merged {
+interface MergeRecord {
   readonly path: string;
-  /** The file was made for the cluster's context. */
+  /** Whether Sauropod created the file for this context. */
   readonly isOurs: boolean;
   readonly undo: Undo;
 }
 
 const recordFiles = [layout.kubeconfigUndo, layout.callersKubeconfigUndo];
 
-/** @param directory of the cluster's data */
-async function readRecords(directory: string): Promise<Merged[]> {
+/** Reads the merge records from the cluster's data directory. */
+async function readRecords(directory: string): Promise<MergeRecord[]> {
   const texts = await Promise.all(recordFiles.map((file) => readTextIfPresent(`${directory}/${file}`)));
   return texts.flatMap((text) => parseRecord(text) ?? []);
 }
 
-function parseRecord(text: string | null): Merged | null {
+function parseRecord(text: string | null): MergeRecord | null {
   try {
-    return text === null ? null : JSON.parse(text) as Merged; // written above, in one piece
+    return text === null ? null : JSON.parse(text) as MergeRecord; // `mergeInto` writes it atomically.
   } catch {
     return null;
   }
 }
 
-/** A kubeconfig as it is and as it would be without the cluster's context. */
-async function look(
+/** Reads a kubeconfig, and returns its text both with and without the cluster's context. */
+async function inspectKubeconfig(
   path: string,
   name: string,
   given?: string,

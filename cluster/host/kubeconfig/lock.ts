@@ -6,8 +6,8 @@ const waitMs = 3_000;
 const pollMs = 30;
 
 /**
- * Runs `body` while holding the lock that kubectl and kind take, a file `NAME.lock` that must not exist before. Where none can be
- * made, because the directory is not writable, nobody else can write either.
+ * Runs `body` while holding `NAME.lock`, the exclusive-create lock that kubectl and kind use. If the directory is not
+ * writable, it runs without the lock, because no other process can write there either.
  */
 export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>): Promise<T> {
   const lock = `${path}.lock`;
@@ -20,7 +20,7 @@ export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>
       held = true;
     } catch (cause) {
       if (!(cause instanceof Deno.errors.AlreadyExists)) break;
-      // Not before the deadline: a holder in another pid namespace looks dead, but is done within milliseconds.
+      // Break a stale lock only after the deadline, because a live holder in another PID namespace looks dead.
       if (performance.now() > deadline && !removeIfStale(lock)) {
         throw cannotChange(path, "another program is changing it", cause, `remove ${lock} if none does`);
       }
@@ -34,17 +34,17 @@ export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>
   }
 }
 
-/** A symbolic link, because it gets its content, the holder, in the step that creates it. It excludes kubectl as a file does. */
+/** Creates the lock as a symlink, which records the holder atomically. It blocks kubectl just as a file does. */
 async function create(lock: string): Promise<void> {
   try {
     await Deno.symlink(JSON.stringify(identify(Deno.pid)), lock);
   } catch {
-    // The file system may have no symbolic links. Any other error comes again here.
+    // The filesystem may not support symlinks. Any other error recurs here.
     (await Deno.open(lock, { write: true, createNew: true, mode: 0o600 })).close();
   }
 }
 
-/** @returns true when the lock is gone: it was that of a command of ours that has been killed */
+/** Removes the lock if the Sauropod process that held it is dead. @returns whether the lock is gone */
 function removeIfStale(lock: string): boolean {
   try {
     const holder = parseProcess(Deno.readLinkSync(lock));

@@ -1,4 +1,4 @@
-/** Tells whose the entries of a name in a kubeconfig are. Names prove nothing: the real kind writes `kind-NAME` too. */
+/** The owner of a kubeconfig's entries. The name alone is not enough, because the real kind also uses `kind-NAME`. */
 import { X509Certificate } from "node:crypto";
 import { text } from "../../../base/json.ts";
 import { entriesNamed } from "./context_text.ts";
@@ -6,16 +6,16 @@ import { entriesNamed } from "./context_text.ts";
 export type EntryOwner =
   | "none"
   | "this cluster"
-  /** Another cluster of Sauropod: one of another home, or one that has been deleted or replaced. */
+  /** A Sauropod cluster in another home, or one that has been deleted or replaced. */
   | "another cluster"
   | "another program"
-  /** There is only a context, for a cluster and a user of the same name that this file does not have. */
+  /** The file has the context, but not the cluster and user entries that it refers to. */
   | "unknown";
 
-/** Every release has named its clusters' CAs in this way. */
+/** Matches the CA subject that every Sauropod release has used. */
 const ownIssuer = /^CN=sauropod-.+-ca$/;
 
-/** @param ownCa the cluster's CA certificate, or null before it has one @throws YamlTextError */
+/** Identifies the owner by certificate. @param ownCa the cluster's CA certificate, if any @throws YamlTextError */
 export function ownerOfEntries(kubeconfig: string, name: string, ownCa: string | null): EntryOwner {
   const { cluster, context, user } = entriesNamed(kubeconfig, name);
   if (context !== undefined && context["cluster"] !== name) return "another program";

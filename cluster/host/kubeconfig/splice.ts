@@ -1,11 +1,11 @@
 import { type Document, isMap, isScalar, isSeq, type Pair, parseAllDocuments, type YAMLMap, type YAMLSeq } from "yaml";
 import { errorMessage } from "../../../base/errors.ts";
 
-/** One replacement in a text; edits of one text do not overlap. */
+/** A text replacement. Edits to the same text must not overlap. */
 export interface Edit {
   /** Offset in characters. */
   readonly at: number;
-  /** Characters taken away there. */
+  /** The number of characters to delete. */
   readonly remove: number;
   readonly insert: string;
 }
@@ -20,21 +20,21 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
   return result + text.slice(from);
 }
 
-/** A YAML file that cannot be read, or not be changed without touching what belongs to others; the message says why. */
+/** Thrown when a YAML file cannot be parsed, or cannot be edited without affecting unrelated content. */
 export class YamlTextError extends Error {
   override readonly name = "YamlTextError";
 }
 
-/** A mapping in YAML text, whose lists can be changed while every other character stays as it is. */
+/** A parsed YAML mapping with its source text, for edits that preserve formatting. */
 export interface TextMap {
   readonly text: string;
   /** The parsed value of the text; null if it is empty. */
   readonly value: unknown;
-  /** Null: the text holds no mapping yet. */
+  /** Null if the document is empty. */
   readonly root: YAMLMap | null;
 }
 
-/** @throws YamlTextError for what is no YAML, has a key twice, or is no mapping */
+/** @throws YamlTextError if the text is invalid YAML, has duplicate keys, or is not a mapping */
 export function readTextMap(text: string): TextMap {
   // Only the first document counts, as for kubectl.
   const [document] = parseAllDocuments(text, { keepSourceTokens: true, version: "1.1" }) as Document[];
@@ -64,14 +64,14 @@ export function isFlow(map: YAMLMap | YAMLSeq): boolean {
   return map.flow === true;
 }
 
-/** Where the value may begin: just after the key's colon. */
+/** Returns the offset just after the key's colon. */
 export function afterColon(pair: Pair): number {
   const colon = pair.srcToken?.sep?.find((token) => token.type === "map-value-ind");
   if (colon === undefined) throw new YamlTextError(`${String(pair.key)} has no value`);
   return colon.offset + 1;
 }
 
-/** First and last offset of what was written for a key or a value. */
+/** Returns the start and end offsets of a key or value in the source text. */
 export function rangeOf(node: unknown): readonly [number, number] {
   const range = (node as { range?: readonly [number, number, number] | null } | null)?.range;
   if (range === undefined || range === null) throw new YamlTextError("its structure has no place in the text");
@@ -82,7 +82,7 @@ export function newlineOf(text: string): string {
   return /\r?\n/.exec(text)?.[0] ?? "\n";
 }
 
-/** Blanks up to the column of `at`. */
+/** Returns the spaces needed to indent to the column of `at`. */
 export function indentAt(text: string, at: number): string {
   return " ".repeat(at - lineStart(text, at));
 }
@@ -92,7 +92,7 @@ function lineStart(text: string, at: number): number {
   return text.charCodeAt(start) === 0xfeff ? start + 1 : start;
 }
 
-/** Offset of the dash before an item of a list in block style. */
+/** Returns the offset of the dash before an item of a block-style list. */
 export function dashOf(list: YAMLSeq, index: number): number {
   const token = list.srcToken;
   const dash = token?.type === "block-seq"
@@ -102,7 +102,7 @@ export function dashOf(list: YAMLSeq, index: number): number {
   return dash.offset;
 }
 
-/** Takes items out of the list that `pair` holds; what then is empty is written as `[]`. */
+/** Returns edits that remove items from the list in `pair`. A list that becomes empty is written as `[]`. */
 export function withoutItems(text: string, pair: Pair, gone: ReadonlySet<number>): Edit[] {
   const list = pair.value;
   if (!isSeq(list) || gone.size === 0) return [];

@@ -1,6 +1,6 @@
 /**
- * The supervisor's part in a federation on one machine: it admits the other members' pods, and in a rootless cluster also
- * routes to them (docs/adr/0057-links-between-clusters.md). What it has made stays while it, or the hub, is down.
+ * Connects the pods of a federation's local members. It allows their traffic and, in a rootless cluster, routes to them
+ * (docs/adr/0057-links-between-clusters.md). The links persist while the supervisor or the hub is down.
  */
 import { Mutex } from "../../../platform/async/mod.ts";
 import type { Platform, Timer } from "../../../platform/mod.ts";
@@ -10,7 +10,7 @@ import { clusterCidr, type ClusterSpec, isRootless, workerOf, workersOf } from "
 import { findLinkedClusters } from "./linked_clusters.ts";
 import { clusterNetworkOf, createNetworkLauncher, readLinkedRanges } from "./pod_network.ts";
 
-/** How often a cluster that has links looks whether the other members and their hub still exist. */
+/** How often a linked cluster checks that the other members and their hub still exist. */
 const recheckMs = 5_000;
 const restartMs = 200;
 const socketName = "frames.sock";
@@ -45,7 +45,7 @@ export class ClusterLinks {
       const directory = dataDirectory(spec.name);
       if (isRootless(spec)) await this.#route(spec, others, before.filter((each) => !ranges.includes(each)));
       if (String(ranges) === String(before)) return;
-      // The kubelets read this whenever they renew the rules, and the proxies every second.
+      // The kubelets read this file whenever they reconcile their rules, and the proxies read it every second.
       await writeTextAtomic(`${directory}/${layout.linkedClusters}`, JSON.stringify(ranges));
       await (await clusterNetworkOf(spec, `${directory}/${layout.links}/launcher`, this.#platform))?.setUp();
       this.#platform.log.info("pods are connected to other clusters", {
@@ -75,7 +75,7 @@ export class ClusterLinks {
         directory: own,
         linkIndex: link.relayIndex,
         socket: socketName,
-        // Relative, because the path of a socket holds 107 bytes.
+        // The path is relative, to fit the 107-byte socket path limit.
         peerSocket: `../../../../${other.name}/${layout.links}/${relayName(spec)}/${socketName}`,
         marks: { SAUROPOD_CONTAINER_OF: dataDirectory(spec.name) },
       });
@@ -85,7 +85,7 @@ export class ClusterLinks {
   }
 }
 
-/** Returns the directory name of the relay that leads to this cluster. A cluster that is created again gets another. */
+/** Returns the directory name of the relay to this cluster. It changes if the cluster is recreated. */
 function relayName({ clusterId }: ClusterSpec): string {
   return clusterId.slice(0, 8);
 }

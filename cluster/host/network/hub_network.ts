@@ -1,7 +1,4 @@
-/**
- * This module is the network side of a federation's hub: it serves the hub's load balancers, and tells local members of
- * one another.
- */
+/** Serves a federation hub's load balancers, and notifies its local members about each other. */
 import { hasCondition } from "../../../api/conditions.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import { isDeleted } from "../../../api/meta.ts";
@@ -18,7 +15,7 @@ import { type LocalMember, readLocalMembers, readLocalSpecs } from "./linked_clu
 
 const responseMs = 10_000;
 
-/** Runs that for as long as `component` does. The working directory must be the hub's. */
+/** Runs the hub's networking for as long as `component` runs. The working directory must be the hub's. */
 export function withHubNetwork(
   component: Component,
   hub: ClusterSpec,
@@ -28,13 +25,13 @@ export function withHubNetwork(
   const { network, log } = platform;
   const informer = createInformer<Cluster>(client, clusters, {}, platform);
   const queue = createWorkQueue<"members">(platform, { maxDelayMs: responseMs });
-  /** The names of the rootless members, by the range of their pods. */
+  /** Maps each rootless member's pod CIDR to its name. */
   const rootless = new Map<string, string>();
   /** Whether a loopback address belongs to a member whose workers simulate their pods. */
   let isSimulated = inRanges([]);
   let proxy: Component | null = null;
   let isStopped = false;
-  /** Null until this process has told the members once. */
+  /** The member list last sent to the members, or null before the first announcement. */
   let announced: readonly LocalMember[] | null = null;
 
   async function reconcile(): Promise<void> {
@@ -60,7 +57,7 @@ export function withHubNetwork(
     announced = members;
   }
 
-  /** A member that does not run reads the list when it starts. */
+  /** Notifies a member's supervisor of a new list. A stopped member reads the list when it starts. */
   async function announce(name: string): Promise<void> {
     await callControl(network, `unix:../${name}/${layout.control}`, { op: "relink" }, AbortSignal.timeout(responseMs))
       .catch((error) => log.warn("a member's supervisor does not answer", { cluster: name, error: String(error) }));
@@ -107,8 +104,8 @@ function specAt({ spec }: Readonly<Cluster>, specs: readonly ClusterSpec[]): Clu
 }
 
 /**
- * A Cluster is a local one if it has that one's address and is Ready, which proves that the hub has its credentials. It
- * stays so while it is not Ready, since its pods may still run.
+ * Returns the Clusters that are local: those with a local cluster's address that are Ready, which proves that the hub
+ * has its credentials. A known member is kept while NotReady, because its pods may still run.
  */
 export function localMembersOf(
   registered: readonly Readonly<Cluster>[],

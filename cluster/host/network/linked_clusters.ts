@@ -1,4 +1,4 @@
-/** This module finds the clusters of this home that may reach one another's pods: the members of one hub. */
+/** Finds the local clusters whose pods may reach each other, which are the members of the same hub. */
 import { items, record, text, tryParseJson } from "../../../base/json.ts";
 import { clusterNames, dataDirectory, layout, readSpec } from "../../directory/mod.ts";
 import { readTextIfPresent } from "../../system/mod.ts";
@@ -19,7 +19,7 @@ export async function readLocalMembers(hub: string): Promise<LocalMember[]> {
     .map(({ member, name, clusterId }) => ({ member: text(member), name: text(name), clusterId: text(clusterId) }));
 }
 
-/** The specs of this home that can be read. */
+/** Returns the readable specs of all clusters in this home. */
 export async function readLocalSpecs(): Promise<ClusterSpec[]> {
   const specs = await Promise.all((await clusterNames()).map((name) => readSpec(name).catch(() => null)));
   return specs.filter((spec) => spec !== null);
@@ -31,7 +31,7 @@ export async function findLinkedClusters(own: ClusterSpec): Promise<ClusterSpec[
   return linkedClusters(own, specs, await Promise.all(specs.map(({ name }) => readLocalMembers(name))));
 }
 
-/** @param federations the members of each hub */
+/** Returns the clusters that `own` can be linked to. @param federations the members of each hub */
 export function linkedClusters(
   own: ClusterSpec,
   specs: readonly ClusterSpec[],
@@ -42,7 +42,7 @@ export function linkedClusters(
   const fellows = specs.filter((spec) =>
     spec.name !== own.name && federations.some((members) => has(members, own) && has(members, spec))
   );
-  // Rootless clusters may have any range. One that two of them share cannot be routed to either.
+  // Rootless clusters may have overlapping ranges. Such a range cannot be routed to either cluster.
   const isAmbiguous = (spec: ClusterSpec) => [own, ...fellows].some((other) => other !== spec && collide(spec, other));
   return fellows.filter((spec) => hasOwnPodNetwork(spec) && isRootless(spec) === isRootless(own) && !isAmbiguous(spec));
 }

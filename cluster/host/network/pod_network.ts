@@ -18,23 +18,23 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * The network of a cluster whose pods have one of their own. It belongs to no process: the supervisor closes the range off
- * before anything runs, each kubelet and proxy makes what it finds missing, and whoever ends the cluster takes it away.
+ * Manages a cluster's pod network. No single process owns it: the supervisor adds unreachable routes first, each
+ * kubelet and proxy creates what is missing, and the command that stops the cluster removes it.
  */
 
 type NetworkPlatform = Pick<Platform, "disk" | "processes" | "timers">;
 
-/** @param directory for the launcher's own files: absolute, used by one process at a time */
+/** @param directory an absolute path for the launcher's files, used by one process at a time */
 export async function clusterNetworkOf(
   spec: ClusterSpec,
   directory: string,
   platform: NetworkPlatform,
 ): Promise<ClusterNetwork | null> {
   if (!hasPodNetwork(spec)) return null;
-  // Loaded when needed: clusters on the loopback start without it.
+  // Imported lazily, because loopback-only clusters do not need it.
   const { createClusterNetwork } = await import("../../../containers/mod.ts");
   const launcher = await createNetworkLauncher(directory, platform);
-  return createClusterNetwork(sharedBy(spec), { launcher, disk: platform.disk });
+  return createClusterNetwork(networkConfigOf(spec), { launcher, disk: platform.disk });
 }
 
 export async function workerNetworkOf(
@@ -46,7 +46,7 @@ export async function workerNetworkOf(
   if (!hasPodNetwork(spec)) return null;
   const { createPodNetwork, createPodPlugins } = await import("../../../containers/mod.ts");
   const config = {
-    ...sharedBy(spec),
+    ...networkConfigOf(spec),
     podCidr,
     ...(spec.cni === undefined ? {} : { plugins: createPodPlugins(spec.cni, platform) }),
   };
@@ -55,10 +55,10 @@ export async function workerNetworkOf(
 }
 
 /**
- * Returns the network configuration of the cluster. Every process that writes its rules must use the same, because each
- * replaces the others' rules.
+ * Returns the cluster's network configuration. All processes must use the same one, as they overwrite each other's
+ * rules.
  */
-function sharedBy(spec: ClusterSpec): ClusterNetworkConfig {
+function networkConfigOf(spec: ClusterSpec): ClusterNetworkConfig {
   const relay = relayOf(spec);
   return {
     clusterCidr: clusterCidr(spec),
@@ -71,24 +71,24 @@ function sharedBy(spec: ClusterSpec): ClusterNetworkConfig {
   };
 }
 
-/** As whoever keeps the cluster's machines has written them: a /32 for each machine, a /24 for its pods. */
+/** Reads the ranges that the machines component wrote: a /32 for each machine and a /24 for its pods. */
 async function readPeers({ name }: ClusterSpec): Promise<string[]> {
   return JSON.parse(await readTextIfPresent(`${dataDirectory(name)}/${layout.peers}`) ?? "[]");
 }
 
-/** As the supervisor has written them (`cluster_links.ts`). */
+/** Reads the linked clusters' ranges, which the supervisor writes (`cluster_links.ts`). */
 export async function readLinkedRanges({ name }: ClusterSpec): Promise<string[]> {
   const path = `${dataDirectory(name)}/${layout.linkedClusters}`;
-  // Each proxy asks every second, and few clusters have the file: reading it would start a thread each time.
+  // Proxies call this every second and the file is usually absent. The sync check avoids starting an I/O thread.
   return JSON.parse(exists(path) && await readTextIfPresent(path) || "[]");
 }
 
 export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
-  const { relay, clusterCidr, serviceCidr } = sharedBy(spec);
+  const { relay, clusterCidr, serviceCidr } = networkConfigOf(spec);
   return { clusterCidr, serviceCidr, balancerCidr: loadBalancerCidr(spec), hasRelay: relay !== undefined };
 }
 
-/** The workers that share this machine's kernel, and who else belongs to the cluster. */
+/** Returns the workers on this machine, and the cluster's other node addresses and linked ranges. */
 export async function readMachine(spec: ClusterSpec): Promise<Machine> {
   const isolated = spec.isolateNodes === true ? { isIsolated: true } : {};
   const nodes = workersOf(spec).map(({ node, address, podCidr }) => ({ name: node, address, podCidr, ...isolated }));
@@ -100,9 +100,9 @@ export async function readMachine(spec: ClusterSpec): Promise<Machine> {
 }
 
 /**
- * Tries whether another firewall of the machine is in the way of pods.
- * @param owner by which `cluster stop` finds what this may leave behind
- * @return what is wrong and the way out, in a sentence; null: nothing
+ * Tests whether another firewall on this machine blocks pod traffic.
+ * @param owner the marker by which `cluster stop` finds any leftovers
+ * @return a description of the problem and its fix, or null if there is none
  */
 export async function findFirewallFor(
   spec: ClusterSpec,
@@ -112,10 +112,10 @@ export async function findFirewallFor(
   const { findFirewall } = await import("../../../containers/mod.ts");
   const launcher = await createNetworkLauncher(`${directory}/launcher`, platform);
   const sandboxes = { directory: `${directory}/sandboxes`, marks: { SAUROPOD_CONTAINER_OF: owner } };
-  return await findFirewall({ ...sharedBy(spec), ...sandboxes }, { launcher, disk: platform.disk });
+  return await findFirewall({ ...networkConfigOf(spec), ...sandboxes }, { launcher, disk: platform.disk });
 }
 
-/** Lets CNI plug-ins take back what they made for pods that still run, while those have their networks. */
+/** Runs CNI DEL for the remaining pods, while their network namespaces still exist. */
 export async function disconnectPods({ cni }: ClusterSpec, dataDirectory: string, platform: NetworkPlatform) {
   if (cni === undefined) return;
   const { createPodPlugins } = await import("../../../containers/mod.ts");
@@ -132,13 +132,13 @@ export async function disconnectPods({ cni }: ClusterSpec, dataDirectory: string
   for (const sandbox of sandboxes) await plugins.disconnect(sandbox);
 }
 
-/** Every range that the machine routes, but for default routes. */
+/** Returns every range that the machine routes, excluding default routes. */
 export async function readRoutedCidrs(): Promise<string[]> {
   const { readRoutedRanges } = await import("../../../containers/mod.ts");
   return (await readRoutedRanges({ readFile: (path) => Deno.readFile(path) })).map(({ text }) => text);
 }
 
-/** With the ranges of this home's clusters that are on the machine's network: a reboot has taken their routes away. */
+/** Returns the routed ranges plus those of this home's root clusters, whose routes a reboot may have removed. */
 export async function readUsedCidrs(): Promise<string[]> {
   const specs = await Promise.all((await clusterNames()).map((name) => readSpec(name).catch(() => null)));
   const ranges = specs.flatMap((spec) =>

@@ -5,9 +5,9 @@ import { forwardPort, type PortForward } from "../rootless/mod.ts";
 import { type ClusterSpec, isRootless, type PortMapping, workersOf } from "../../model/mod.ts";
 import { isFree } from "./taken_addresses.ts";
 
-/** Ports of this machine that lead to the nodes', as a container of Docker would publish them. */
+/** Forwards host ports to node ports, like Docker's published ports. */
 
-/** @throws CliError for a mapping that cannot be served, or not now */
+/** @throws CliError if a mapping is invalid or its host port is unavailable */
 export function requireMappable(
   { ports = [], workers, port, registry }: {
     readonly ports?: readonly PortMapping[];
@@ -66,7 +66,7 @@ function insideOf({ listenAddress, hostPort }: PortMapping): string {
   return `unix:run/port-${listenAddress}-${hostPort}.sock`;
 }
 
-/** Serves every mapping for as long as `component` runs. One that cannot be served is no reason to do without the others. */
+/** Serves the port mappings for as long as `component` runs. A failed mapping does not affect the others. */
 export function withMappings(
   component: Component,
   currentSpec: () => ClusterSpec,

@@ -4,9 +4,9 @@ import { findFirewallFor } from "./pod_network.ts";
 import { type ClusterSpec, hasOwnPodNetwork, isRootless } from "../../model/mod.ts";
 
 /**
- * Gives a new cluster whose proxy mode nobody chose the kernel's, where that works. A spec without a mode keeps meaning
- * `userspace`, as it did for every earlier cluster.
- * @param spec already written, so that `down` removes what the firewall's trial makes
+ * Selects the nftables proxy mode for a new cluster if it works and the user chose no mode. An unset mode still means
+ * `userspace`, for compatibility.
+ * @param spec must already be on disk, so that `down` can clean up after the firewall test
  */
 export async function withBestProxyMode(spec: ClusterSpec, hasNftables: boolean): Promise<ClusterSpec> {
   if (spec.proxyMode !== undefined || !hasOwnPodNetwork(spec)) return spec;
@@ -16,7 +16,7 @@ export async function withBestProxyMode(spec: ClusterSpec, hasNftables: boolean)
   return changed;
 }
 
-/** Docker's and ufw's rules drop forwarded packets: Services then work through the proxies alone. */
+/** Tests packet forwarding. Docker's and ufw's rules drop such packets, which leaves only the userspace proxy. */
 async function forwardsPackets(spec: ClusterSpec): Promise<boolean> {
   const platform = createDenoPlatform({ component: "cluster", logLevel: "error" });
   const owner = dataDirectory(spec.name);

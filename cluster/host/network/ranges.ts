@@ -10,7 +10,9 @@ export interface RangeRequest {
   readonly serviceCidr?: string | undefined;
 }
 
-/** For a host that routes all of 10.0.0.0/8, as company VPNs do. Docker fills 172.16.0.0/12 from below. */
+/**
+ * Fallbacks for hosts that route all of 10.0.0.0/8, as VPNs do. They descend, as Docker allocates upward from 172.16.
+ */
 const sparePodCidrs = ["172.30", "172.29", "172.28", "172.27", "172.26", "172.25", "198.18", "198.19"]
   .map((prefix) => `${prefix}.0.0/16`);
 
@@ -37,7 +39,7 @@ function bitsOf(cidr: string): number {
   return Number(cidr.split("/")[1]);
 }
 
-/** @throws CliError for a range that no cluster can have */
+/** @throws CliError if a range is invalid, reserved, or overlaps the other */
 export function checkRanges({ podCidr, serviceCidr }: RangeRequest): void {
   if (podCidr !== undefined) checkRange("--pod-cidr", podCidr, [16, 16], "10.244.0.0/16");
   if (serviceCidr !== undefined) checkRange("--service-cidr", serviceCidr, [12, 27], "10.96.0.0/16");
@@ -67,19 +69,19 @@ export interface RangePlan {
 }
 
 export interface HostRanges {
-  /** Ranges that the host routes, or that other clusters have. */
+  /** The ranges that the host routes or that other clusters use. */
   readonly used: readonly string[];
   /** The slices that may be claimed. */
   readonly slices: readonly number[];
-  /** A rootless cluster changes no route of the host, so any range works, at the price of hiding it from pods. */
+  /** A rootless cluster changes no host routes, so any range works, but its pods cannot reach hosts in that range. */
   readonly isRootless: boolean;
 }
 
-/** @throws CliError when root's cluster would take addresses that the host uses */
+/** Plans a new cluster's address ranges. @throws CliError if a root cluster's range conflicts with the host's */
 export function planRanges(request: RangeRequest, { used, slices, isRootless }: HostRanges): RangePlan {
   for (const [flag, wanted] of [["--pod-cidr", request.podCidr], ["--service-cidr", request.serviceCidr]]) {
     if (wanted === undefined || isRootless) continue;
-    // A broader route, such as a VPN's, yields to the cluster's, and its user has chosen so.
+    // A broader route, such as a VPN's, is no conflict: the user explicitly chose to override part of it.
     const clash = used.find((each) => overlap(each, wanted) && bitsOf(each) >= bitsOf(wanted));
     if (clash === undefined) continue;
     throw failedError(`${flag} ${wanted} overlaps ${clash}, which this machine uses`, {
@@ -104,12 +106,12 @@ export function planRanges(request: RangeRequest, { used, slices, isRootless }: 
   return avoiding(isRootless ? Object.values(services) : taken);
 }
 
-/** A sentence for each range of the host that the cluster's own addresses hide. */
+/** Returns a warning for each host route that the cluster's ranges shadow. */
 export function hiddenRanges(spec: ClusterSpec, routed: readonly string[]): string[] {
   const own = [clusterCidr(spec), ...spec.serviceCidr === undefined ? [] : [spec.serviceCidr]];
   const who = isRootless(spec) ? "Pods" : "Pods and this machine";
   return own.flatMap((range) => {
-    // Root's cluster has routes of its own, none broader than its ranges.
+    // Skip a root cluster's own routes, none of which is broader than its ranges.
     const isForeign = (each: string) => isRootless(spec) || bitsOf(each) < bitsOf(range);
     const other = routed.find((each) => overlap(each, range) && isForeign(each));
     if (other === undefined) return [];

@@ -5,12 +5,12 @@ import { homeDirectory, readSpec } from "../../directory/mod.ts";
 import { isFree } from "./taken_addresses.ts";
 
 /**
- * The register says which cluster owns which 127.x.0.0/16, and 10.x.0.0/16 if it has a pod network. It is kept beside
- * the clusters under a lock, so that concurrent `up`s and neighbouring clusters never share an address.
+ * Maps each cluster to its slice x: 127.x.0.0/16, plus 10.x.0.0/16 if it has a pod network. The register is updated
+ * under a lock, so that concurrent `up` commands never pick the same addresses.
  */
 type Register = Record<string, number>;
 
-/** 127.0 is everyone's; low numbers are popular by hand (127.1.1.1); systemd-resolved sits at 127.0.0.53. */
+/** Low slices are skipped, because 127.0.x.x is widely used and people often pick addresses such as 127.1.1.1. */
 const firstSlice = 64;
 const lastSlice = 250;
 export const allSlices: readonly number[] = Array.from(
@@ -49,8 +49,8 @@ async function registerBySpecs(): Promise<Register> {
 }
 
 /**
- * A slice that is registered in this home. Until it is disposed of, it is also reserved for the whole machine: clusters of
- * other homes and users share no file with this one, and see a slice as taken only once its processes listen.
+ * A slice registered in this home. Until disposal it is also reserved machine-wide, because clusters of other homes and
+ * users see a slice as taken only once its processes are listening.
  */
 export interface SliceClaim extends Disposable {
   readonly slice: number;
@@ -58,23 +58,23 @@ export interface SliceClaim extends Disposable {
 
 /**
  * Claims a free slice for a new cluster.
- * @param otherUse of the slice's 10.x.0.0/16, for a cluster that needs it: the range of a company's network, a VPN's
+ * @param otherUse returns a range, such as a VPN's, that conflicts with the slice's 10.x.0.0/16, or null
  */
 export function claimSlice(name: string, otherUse: (slice: number) => string | null = () => null): Promise<SliceClaim> {
   return withLock(`${homeDirectory()}/slices.lock`, async () => {
     const register = await readRegister();
-    delete register[name]; // left by an interrupted command
+    delete register[name]; // An interrupted command may have left an entry.
     const taken = new Set(Object.values(register));
-    const inTheWay = new Set<string>();
+    const conflicts = new Set<string>();
     for (let slice = firstSlice; slice <= lastSlice; slice++) {
       if (taken.has(slice)) continue;
       const other = otherUse(slice);
-      if (other !== null) inTheWay.add(other);
+      if (other !== null) conflicts.add(other);
       const claim = other === null ? reserveSlice(slice) : null;
       if (claim !== null) return await record(register, name, claim);
     }
-    if (inTheWay.size > 0) {
-      const ranges = [...inTheWay].slice(0, 3).join(", ");
+    if (conflicts.size > 0) {
+      const ranges = [...conflicts].slice(0, 3).join(", ");
       throw failedError(`No range from 10.64 to 10.250 is free for pods: this machine uses ${ranges}`, {
         hint: "ip route shows for what (a VPN?); --pod-cidr takes a /16 that you need not reach",
       });
@@ -90,7 +90,7 @@ export function claimSlice(name: string, otherUse: (slice: number) => string | n
   });
 }
 
-/** Claims the slice that a cluster on another machine has. @throws {CliError} when this machine uses it for something else */
+/** Claims the slice of a cluster that this machine is joining. @throws {CliError} if it is already in use here */
 export function claimGivenSlice(
   name: string,
   slice: number,
@@ -111,7 +111,7 @@ export function claimGivenSlice(
   });
 }
 
-/** Registers the slice that a restored cluster has brought with it. */
+/** Registers the slice of a restored cluster. */
 export async function recordSlice(name: string, slice: number): Promise<void> {
   await withLock(`${homeDirectory()}/slices.lock`, async () => {
     await record(await readRegister(), name, { slice, [Symbol.dispose]: () => {} });
@@ -128,7 +128,7 @@ async function record(register: Register, name: string, claim: SliceClaim): Prom
   }
 }
 
-/** Idempotent. Removes the register with its last entry. */
+/** Unregisters a cluster's slice, and deletes the register once it is empty. Idempotent. */
 export async function releaseSlice(name: string): Promise<void> {
   if (await readTextIfPresent(registerPath()) === null) return;
   await withLock(`${homeDirectory()}/slices.lock`, async () => {
@@ -144,8 +144,8 @@ export async function releaseSlice(name: string): Promise<void> {
 }
 
 /**
- * Reserves a slice by listening at one of its addresses, which the kernel grants to one process and takes back when that
- * ends. Null: another command has reserved it, or a cluster of another home runs there.
+ * Reserves a slice by listening on one of its addresses, which the kernel releases when the process exits. Returns null
+ * if another command or another home's cluster is using it.
  */
 export function reserveSlice(slice: number): SliceClaim | null {
   let listener: Deno.Listener | null = null;
@@ -155,7 +155,7 @@ export function reserveSlice(slice: number): SliceClaim | null {
     // Other errors mean that the machine lacks the address, which `requireLoopback` explains.
     if (error instanceof Deno.errors.AddrInUse) return null;
   }
-  // Several, since one component may be restarting, and a cluster may have no apiserver or no store.
+  // Check several ports, because a component may be restarting and a cluster may lack an apiserver or store.
   const isUnused = isFree(`127.${slice}.0.10`, apiServerPort) && isFree(`127.${slice}.0.1`, balancerMetricsPort) &&
     isFree(`127.${slice}.0.30`, storeMetricsPort);
   if (isUnused) return { slice, [Symbol.dispose]: () => listener?.close() };
@@ -163,11 +163,11 @@ export function reserveSlice(slice: number): SliceClaim | null {
   return null;
 }
 
-/** A port on 127.0.0.1 that is free now; or `wanted`, or the reason why not. */
+/** Returns `wanted`, or any free port, on 127.0.0.1. Throws if `wanted` is unavailable. */
 export function pickPort(wanted?: number): number {
   try {
     const listener = Deno.listen({ hostname: "127.0.0.1", port: wanted ?? 0 });
-    const port = (listener.addr as Deno.NetAddr).port; // a TCP listener's address is a NetAddr
+    const port = (listener.addr as Deno.NetAddr).port; // A TCP listener's address is always a NetAddr.
     listener.close();
     return port;
   } catch (cause) {

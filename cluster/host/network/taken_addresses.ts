@@ -5,9 +5,9 @@ import { type ClusterSpec, processesOf } from "../../model/mod.ts";
 const portMax = 65_535;
 
 /**
- * Returns the spec to start a stopped cluster with. If another program has taken the API's port meanwhile, it has the
- * next free one, which users find through the kubeconfig.
- * @throws CliError for an address that cannot be given up
+ * Returns the spec to start a stopped cluster with. If another program has taken the API port, the next free port is
+ * saved in the spec, and clients get it through the kubeconfig.
+ * @throws CliError if an address that cannot change is in use
  */
 export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
   for (const { name, address } of processesOf(spec)) {
@@ -20,7 +20,7 @@ export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
     });
   }
   if (spec.listen !== undefined && !isFree(spec.listen, spec.port)) {
-    // Machines that have joined know no other.
+    // This port cannot change, because joined machines depend on it.
     throw failedError(`Another program listens at ${spec.listen}:${spec.port}, the API's address`, {
       hint: `ss -ltnp 'sport = :${spec.port}' shows which; end it first`,
     });
@@ -32,7 +32,7 @@ export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
   return await changeSpec(dataDirectory(spec.name), (current) => ({ ...current, port }));
 }
 
-/** @throws CliError on systems whose loopback has one address, such as macOS: every component has one of its own */
+/** @throws CliError if loopback has only one address, as on macOS, because each component needs its own */
 export function requireLoopback(hostname: string): void {
   try {
     Deno.listen({ hostname, port: 0 }).close();
@@ -46,7 +46,7 @@ export function requireLoopback(hostname: string): void {
   }
 }
 
-/** Whether one could listen there. An address that this machine does not have yet is nobody's. */
+/** Returns false only if the port is in use. An address that this machine lacks counts as free. */
 export function isFree(hostname: string, port: number): boolean {
   try {
     Deno.listen({ hostname, port }).close();
@@ -56,7 +56,7 @@ export function isFree(hostname: string, port: number): boolean {
   }
 }
 
-/** The addresses at which other machines may reach this one. The bridges of pods are not among them. */
+/** Returns the addresses at which other machines may reach this one, excluding pod bridges. */
 export function addressesForOthers(): string[] {
   return Deno.networkInterfaces()
     .filter(({ family, address, name }) => family === "IPv4" && !address.startsWith("127.") && !name.startsWith("sp-"))

@@ -1,4 +1,4 @@
-/** Whether this machine can hold the API's virtual IP. `machines/virtual_ip.ts` holds it. */
+/** Checks whether this machine can hold the API's virtual IP. `machines/virtual_ip.ts` assigns it. */
 import { isIpv4 } from "../../../api/names.ts";
 import { isHostOf, parseCidr } from "../../../base/ip.ts";
 
@@ -8,7 +8,7 @@ export function linkWith(address: string, links = Deno.networkInterfaces()): Den
   return links.find((each) => each.address === address);
 }
 
-/** Why the machine at `listen` cannot hold it; null if it can. */
+/** Returns why the machine at `listen` cannot hold the virtual IP, or null if it can. */
 export function whyNotHoldable(virtualIp: string, listen: string, links = Deno.networkInterfaces()): string | null {
   if (!isIpv4(virtualIp)) return "it is not an IPv4 address";
   const link = linkWith(listen, links);
@@ -19,7 +19,7 @@ export function whyNotHoldable(virtualIp: string, listen: string, links = Deno.n
   return isHostOf(subnet, virtualIp) ? null : `it is not a host address in the subnet of ${link.cidr}`;
 }
 
-/** Whether a host accepts or refuses a connection there. One that drops them is not found. */
+/** Returns true if a host accepts or refuses the connection. A host that drops packets goes undetected. */
 async function isAnswered(hostname: string, port: number): Promise<boolean> {
   try {
     (await Deno.connect({ hostname, port, signal: AbortSignal.timeout(probeMs) })).close();
@@ -29,7 +29,7 @@ async function isAnswered(hostname: string, port: number): Promise<boolean> {
   }
 }
 
-/** Why a cluster that has no running machine cannot take it; null if it can. */
+/** Returns why a cluster with no running machine cannot claim the virtual IP, or null if it can. */
 export async function whyNotFree(virtualIp: string, listen: string, port: number): Promise<string | null> {
   return whyNotHoldable(virtualIp, listen) ?? (await isAnswered(virtualIp, port) ? "a host answers there" : null);
 }

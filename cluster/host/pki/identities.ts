@@ -7,11 +7,11 @@ import { certificateAuthorities, certificatesOf, type ClusterSpec } from "../../
 
 /** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
 
-/** Makes the authorities, keys and certificates of a new cluster. */
+/** Creates the CAs, keys and certificates of a new cluster. */
 export async function writeIdentities(spec: ClusterSpec): Promise<void> {
   const directory = `${dataDirectory(spec.name)}/${layout.pki}`;
   await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
-  // Loaded here: every other verb starts 100 ms sooner without the X.509 library.
+  // Imported lazily, because loading the X.509 library would slow every other command by 100 ms.
   const { createAuthority, createSigningKey } = await import("../authority/mod.ts");
   const signing = await createSigningKey();
   await Promise.all([
@@ -24,7 +24,7 @@ export async function writeIdentities(spec: ClusterSpec): Promise<void> {
   await completeIdentities(spec);
 }
 
-/** Issues what a cluster of this shape lacks: certificates of new components, and shared ones that must name new addresses. */
+/** Issues certificates for new components, and reissues those that lack a required name or address. */
 export async function completeIdentities(
   spec: ClusterSpec,
   clusterDirectory = dataDirectory(spec.name),
@@ -34,7 +34,7 @@ export async function completeIdentities(
   const wanted = certificatesOf(spec);
   for (const name of certificateAuthorities) {
     const pair = await readPair(`${directory}/${name}`);
-    if (pair === null) continue; // The cluster was made before there was one, and does without.
+    if (pair === null) continue; // Older clusters lack this CA.
     const authority = await loadAuthority(pair);
     const own = wanted.filter((each) => each.authority === name);
     await Promise.all(own.map((each) => complete(`${directory}/${each.file}`, each, authority)));
@@ -47,7 +47,7 @@ async function complete(path: string, request: LeafRequest, authority: Certifica
   const parsed = new X509Certificate(present.cert);
   const known = new Set(parsed.subjectAltName?.split(", "));
   if ((request.names ?? []).every((name) => known.has(`${isIpv4(name) ? "IP Address" : "DNS"}:${name}`))) return;
-  // For the same key, so that a component that starts just now finds two files that go together.
+  // Keep the key, so that a component starting right now reads a matching pair.
   await writeTextAtomic(`${path}.crt`, (await authority.issue({ ...request, replaces: present })).cert);
 }
 

@@ -3,37 +3,38 @@ import type { Component, Platform } from "../../../platform/mod.ts";
 import { exists, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 import { authorityDays, leafDays, renewalPart } from "../../model/mod.ts";
 
-/** How often a running cluster's certificates are thought of: the clock may jump, as a machine's does that slept. */
+/** How often the wall clock is compared with the renewal deadline. It can jump, for example after a suspend. */
 const checkMs = 10_000;
-/** After a failure: a machine that has joined asks the cluster each time. */
+/** The delay after a failed renewal. It is long because a joined machine calls the API on each attempt. */
 const retryMs = 60_000;
 
-/** How often the files themselves are looked at: they may have been replaced. */
-const lookMs = 86_400_000;
+/** How often the certificate files are reread, in case they were replaced. */
+const rereadMs = 86_400_000;
 const dayMs = 86_400_000;
 
-/** When nothing is to be renewed, milliseconds since 1970: a clock may also be set back to before a certificate began. */
+/** The period, in epoch milliseconds, in which no renewal is due. It has a start because clocks can be set back. */
 export interface Validity {
   readonly from: number;
   readonly to: number;
 }
 
-interface Found {
+interface CertificateFile {
   readonly file: string;
   readonly cert: string;
   readonly parsed: X509Certificate;
 }
 
 export interface Renewed {
-  /** PEM text before and after. */
+  /** Maps each old PEM certificate to its replacement. */
   readonly certificates: ReadonlyMap<string, string>;
-  /** Some were not valid any more, or not yet: nobody can talk to those who still use them. */
+  /** Set if a certificate was expired or not yet valid, so components still using it are unreachable. */
   readonly wasTooLate: boolean;
 }
 
 /**
- * Renews a running cluster's certificates in time. @param onRenewed makes the components use them; what fails is tried
- * again at the next check @param renew for whoever has no authority of its own
+ * Renews a running cluster's certificates before they expire, retrying after failures.
+ * @param onRenewed makes the components load the new certificates
+ * @param renew an alternative for machines without the CA keys
  */
 export function startCertificateRenewal(
   directory: string,
@@ -52,7 +53,7 @@ export function startCertificateRenewal(
       await onRenewed(renewed);
     }
     const { from, to } = await validityOf(directory);
-    valid = { from, to: Math.min(to, now + lookMs) };
+    valid = { from, to: Math.min(to, now + rereadMs) };
   }
   async function run(): Promise<void> {
     while (!stopped.signal.aborted) {
@@ -73,7 +74,7 @@ export function startCertificateRenewal(
   };
 }
 
-/** How long the certificates in `directory` that {@linkcode renewCertificates} looks after need no renewal. */
+/** Returns the period in which no certificate managed by {@linkcode renewCertificates} needs renewal. */
 export async function validityOf(directory: string): Promise<Validity> {
   const { authorities, leaves } = await certificatesIn(directory);
   const each = [...authorities, ...leaves].map(({ parsed }) => validity(parsed));
@@ -81,17 +82,16 @@ export async function validityOf(directory: string): Promise<Validity> {
 }
 
 /**
- * Signs anew, with the cluster's own authorities, whatever is about to end, has ended, or has not begun by this machine's
- * clock. Keys stay, so each change is one file and a crash between two does no harm. Certificates of strangers are left
- * alone. @param now milliseconds since 1970
+ * Re-signs the certificates that are about to expire, expired or not yet valid. Keys are kept, so each change is a
+ * single file and a crash is harmless. Certificates from other CAs are skipped. @param now milliseconds since 1970
  */
 export async function renewCertificates(directory: string, now: number): Promise<Renewed> {
   const { authorities, leaves } = await certificatesIn(directory);
   const renewed = new Map<string, string>();
   let wasTooLate = false;
-  const isDue = ({ parsed }: Found) => now < validity(parsed).from || now >= validity(parsed).to;
-  const renew = async (found: Found, authority: Found) => {
-    // Loaded when needed: every start but one a year does without the X.509 library.
+  const isDue = ({ parsed }: CertificateFile) => now < validity(parsed).from || now >= validity(parsed).to;
+  const renew = async (found: CertificateFile, authority: CertificateFile) => {
+    // Imported lazily, because the X.509 library is needed only about once a year.
     const { renewCertificate } = await import("../authority/mod.ts");
     const key = await Deno.readTextFile(`${directory}/${authority.file.replace(/crt$/, "key")}`);
     const cert = await renewCertificate(found.cert, { cert: authority.cert, key }, now);
@@ -108,25 +108,26 @@ export async function renewCertificates(directory: string, now: number): Promise
   return { certificates: renewed, wasTooLate };
 }
 
-/** The name of a certificate in `directory` that has ended or has not begun; null if all are valid. */
+/** Returns the file name of a certificate that is expired or not yet valid, or null if all are valid. */
 export async function invalidCertificate(directory: string, now: number): Promise<string | null> {
-  const isValid = ({ parsed }: Found) => parsed.validFromDate.getTime() <= now && now <= parsed.validToDate.getTime();
+  const isValid = ({ parsed }: CertificateFile) =>
+    parsed.validFromDate.getTime() <= now && now <= parsed.validToDate.getTime();
   return (await readCertificates(directory)).find((each) => !isValid(each))?.file ?? null;
 }
 
-/** Not by the certificate's own dates: a renewed one keeps its beginning, and would seem to have a longer life each time. */
+/** Uses the nominal lifetime, because a renewed certificate keeps its `notBefore` and so spans longer each time. */
 function validity(certificate: X509Certificate): Validity {
   const days = certificate.ca ? authorityDays : leafDays;
   const to = certificate.validToDate.getTime() - days * renewalPart * dayMs;
   return { from: certificate.validFromDate.getTime(), to };
 }
 
-function isIssuedBy({ parsed }: Found, authority: Found): boolean {
+function isIssuedBy({ parsed }: CertificateFile, authority: CertificateFile): boolean {
   return parsed.issuer === authority.parsed.subject && parsed.verify(authority.parsed.publicKey);
 }
 
-async function readCertificates(directory: string): Promise<Found[]> {
-  const all: Found[] = [];
+async function readCertificates(directory: string): Promise<CertificateFile[]> {
+  const all: CertificateFile[] = [];
   for await (const { name } of Deno.readDir(directory)) {
     const cert = name.endsWith(".crt") ? await readTextIfPresent(`${directory}/${name}`) : null;
     if (cert !== null) all.push({ file: name, cert, parsed: new X509Certificate(cert) });
@@ -134,8 +135,10 @@ async function readCertificates(directory: string): Promise<Found[]> {
   return all;
 }
 
-/** Authorities whose key is here, and what they signed. */
-async function certificatesIn(directory: string): Promise<{ authorities: Found[]; leaves: Found[] }> {
+/** Returns the CAs whose keys are in the directory, and the certificates that they signed. */
+async function certificatesIn(
+  directory: string,
+): Promise<{ authorities: CertificateFile[]; leaves: CertificateFile[] }> {
   const all = await readCertificates(directory);
   const own = all.filter(({ file }) =>
     file.endsWith("ca.crt") && exists(`${directory}/${file.replace(/crt$/, "key")}`)

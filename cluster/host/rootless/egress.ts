@@ -1,7 +1,7 @@
 /**
- * The control plane of a rootless cluster has neither the host's loopback nor its resolver. The port forwarder, which has
- * both, makes its requests to webhooks, OIDC issuers and scheduler extenders, and its connections to an external etcd. It is
- * asked through unix sockets in the cluster's directory, so pods gain nothing by it.
+ * A rootless cluster's control plane cannot use the host's loopback or resolver. The port forwarder therefore makes its
+ * requests to webhooks, OIDC issuers, scheduler extenders and an external etcd. It listens on Unix sockets in the
+ * cluster's directory, which pods cannot reach.
  */
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
@@ -28,7 +28,7 @@ type EgressRequest = { readonly post: Omit<HttpsPost, "signal"> } | { readonly f
 /** The first frame of a response. The second is its body. */
 type Head = { readonly status: number; readonly headers: [string, string][] } | { readonly error: string };
 
-/** More than any caller accepts. */
+/** This exceeds every caller's own limit. */
 const maxResponseBytes = 32 * 1024 * 1024;
 const bodiless: readonly number[] = [204, 205, 304];
 
@@ -37,7 +37,7 @@ export interface Clients {
   readonly http: Http;
 }
 
-/** One request a connection; closing the connection cancels it. */
+/** Serves one request per connection. Closing the connection cancels the request. */
 export function serveEgress(address: string, { postHttps, http }: Clients, frames: Frames): Promise<Listener> {
   async function perform(request: EgressRequest, signal: AbortSignal): Promise<[Head, Uint8Array]> {
     if ("post" in request) return await readWhole(await postHttps({ ...request.post, signal }));
@@ -74,17 +74,17 @@ async function readWhole({ status, headers, body }: Response): Promise<[Head, Ui
 export interface EgressOptions {
   /** Where {@linkcode serveEgress} listens. */
   readonly address: string;
-  /** Addresses of the cluster's own nodes, pods, Services and components. */
+  /** Returns true for the addresses of the cluster's own nodes, pods, Services and components. */
   readonly isClusterAddress: (host: string) => boolean;
 }
 
-/** The same clients, for which everything outside the cluster is reached through the port forwarder. */
+/** Wraps the clients so that requests to hosts outside the cluster go through the port forwarder. */
 export function withEgress(inside: Clients, { address, isClusterAddress }: EgressOptions, frames: Frames): Clients {
   async function route(host: string, here: () => Promise<Response>, there: () => Promise<Response>) {
     if (isClusterAddress(host)) return await here();
-    // After `upgrade`, the port forwarder may still be an earlier version's, which does not listen.
+    // After `upgrade`, the port forwarder may still be an older version without this socket.
     if (!isLoopback(host)) return await there().catch((error) => wasRefused(error) ? here() : Promise.reject(error));
-    // There are two loopbacks: hostNetwork pods listen on the cluster's, a developer's programs on the host's.
+    // Try the cluster's loopback, used by hostNetwork pods, and then the host's, used by local programs.
     return await here().catch((error) => wasRefused(error) ? there() : Promise.reject(error));
   }
   return {

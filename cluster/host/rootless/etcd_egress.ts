@@ -1,15 +1,15 @@
-/** A rootless cluster's connections to an external etcd: the port forwarder dials them, TLS included (egress.ts says why). */
+/** Forwards a rootless cluster's connections to an external etcd, including TLS. egress.ts explains why. */
 import { byteConnection } from "../../../platform/deno/mod.ts";
 import type { ByteConnection, Platform, TlsIdentity } from "../../../platform/mod.ts";
 import { layout } from "../../directory/mod.ts";
 import { forwardPort } from "./port_forward.ts";
 
-/** Where the apiservers find the endpoint of this index, without TLS. */
+/** Returns the plaintext socket through which apiservers reach the etcd endpoint at `index`. */
 export function etcdSocket(index: number): string {
   return `${layout.run}/external-etcd-${index}.sock`;
 }
 
-/** @param tls null: the etcd speaks none */
+/** Forwards a Unix socket to each endpoint. @param tls null if etcd does not use TLS */
 export async function forwardEtcd(
   endpoints: readonly string[],
   tls: Partial<TlsIdentity> | null,
@@ -24,7 +24,7 @@ export async function forwardEtcd(
     }
   }
   for (const [index, to] of endpoints.entries()) {
-    await disk.remove(etcdSocket(index)); // a killed process's
+    await disk.remove(etcdSocket(index)); // Left by a killed predecessor.
     await forwardPort({ from: `unix:${etcdSocket(index)}`, to }, { streams: { ...streams, dial } });
   }
 }

@@ -13,22 +13,22 @@ export interface IdMappings {
 export interface IdsMachine {
   readonly uid: number;
   readonly gid: number;
-  /** Null: there is no such file. */
+  /** Returns null if the file does not exist. */
   read(path: string): Promise<string | null>;
-  /** Whether there is such a program. */
+  /** Returns whether the program is installed. */
   has(program: string): Promise<boolean>;
 }
 
 export type FoundIds =
   | { readonly ids: IdMappings; readonly problem: null }
-  /** Why there are none, and what brings them, in a sentence. */
+  /** `problem` explains why no mappings are available and how to fix that. */
   | { readonly ids: null; readonly problem: string };
 
-/** The kernel takes 340 ranges. */
+/** The kernel's limit is 340 ranges. */
 const maxRanges = 300;
-/** This many IDs cover what images use, and distributions give each user as many. */
+/** The number of IDs that distributions give each user, which is enough for common images. */
 export const usualCount = 65_536;
-/** Where distributions begin: SUB_UID_MIN of login.defs(5). */
+/** The default SUB_UID_MIN of login.defs(5). */
 const firstSubordinateId = 100_000;
 
 export async function findIds({ uid, gid, read, has }: IdsMachine): Promise<FoundIds> {
@@ -56,7 +56,7 @@ function explain(lacking: readonly string[]): string {
 
 type Range = readonly [first: number, count: number];
 
-/** Lines are `NAME:FIRST:COUNT`, or begin with the user's number; others are passed over, as the programs do. */
+/** Parses `NAME:FIRST:COUNT` lines, where NAME may be a UID. Malformed lines are skipped, as newuidmap does. */
 export function parseRanges(text: string, owners: readonly string[]): Range[] {
   return text.split("\n").flatMap((line): Range[] => {
     const [, owner = "", first, count] = /^([^:#]+):(\d{1,10}):(\d{1,10})\s*$/.exec(line) ?? [];
@@ -72,7 +72,7 @@ export function freeRange(text: string): number {
   return ends.reduce((a, b) => Math.max(a, b), firstSubordinateId);
 }
 
-/** The user is root inside; the ranges follow each other from 1. */
+/** Maps the user's own ID to root, and the subordinate ranges to consecutive IDs starting at 1. */
 export function mappingOf(own: number, ranges: readonly Range[]): number[] {
   const mapping = [0, own, 1];
   let next = 1;
@@ -93,7 +93,7 @@ export function findIdMappings(): Promise<FoundIds> {
   });
 }
 
-/** Whether a rootless cluster, by one process of it, has more ids than the user's own. @return why not, in a sentence */
+/** Returns why the rootless cluster containing process `pid` has only one user ID, or null if it has more. */
 export async function findIdsProblem(pid: number): Promise<string | null> {
   if (hasManyIds(await Deno.readTextFile(`/proc/${pid}/uid_map`).catch(() => ""))) return null;
   const { problem } = await findIdMappings();
@@ -101,7 +101,7 @@ export async function findIdsProblem(pid: number): Promise<string | null> {
       "stop and start it; logs/supervisor.log in its directory says what was refused";
 }
 
-/** @param map of /proc/PID/uid_map */
+/** Returns whether the content of /proc/PID/uid_map maps more than one ID. */
 export function hasManyIds(map: string): boolean {
   return map.trim().split("\n").length > 1 || Number(map.trim().split(/\s+/)[2] ?? 0) > 1;
 }

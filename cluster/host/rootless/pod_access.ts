@@ -1,6 +1,6 @@
 /**
- * Connections from the host to the pods of a rootless cluster, for the load balancers of a federation's hub. They pass a
- * unix socket in the cluster's directory, by the protocol of the TCP egress in the other direction.
+ * Lets a federation hub's load balancers connect from the host to a rootless cluster's pods. Connections go through a
+ * Unix socket in the cluster's directory, using the TCP egress protocol in reverse.
  */
 import { isHostOf, parseCidr, parseIpv4 } from "../../../base/ip.ts";
 import {
@@ -14,7 +14,7 @@ import { layout } from "../../directory/mod.ts";
 import { clusterCidr, type ClusterSpec, isRootless } from "../../model/mod.ts";
 import { bytesOfAddress, serveTcpEgress } from "./tcp_egress.ts";
 
-/** Serves that socket for as long as `component` runs, if the cluster is rootless. */
+/** Serves the pod access socket for as long as `component` runs, if the cluster is rootless. */
 export function withPodAccess(
   component: Component,
   spec: ClusterSpec,
@@ -22,10 +22,10 @@ export function withPodAccess(
 ): Component {
   if (!isRootless(spec)) return component;
   const range = parseCidr(clusterCidr(spec));
-  const isClosed = (host: string) => range === undefined || !isHostOf(range, host);
+  const isDenied = (host: string) => range === undefined || !isHostOf(range, host);
   // A killed process leaves its socket behind.
   const listener = disk.remove(layout.podsSocket)
-    .then(() => serveTcpEgress(`unix:${layout.podsSocket}`, isClosed, network));
+    .then(() => serveTcpEgress(`unix:${layout.podsSocket}`, isDenied, network));
   return {
     ready: Promise.all([component.ready, listener]).then(() => {}),
     async stop() {
@@ -35,7 +35,7 @@ export function withPodAccess(
   };
 }
 
-/** @param socket the path of the cluster's socket @throws {NetworkError} */
+/** Connects to a pod through its cluster's pod access socket. @throws {NetworkError} */
 export async function dialPod(
   socket: string,
   { host, port }: { readonly host: string; readonly port: number },

@@ -24,7 +24,7 @@ export function portForwardsOf(
   ];
 }
 
-/** Further connections are closed at once. */
+/** Connections beyond this limit are closed immediately. */
 const connectionsMax = 4_096;
 
 /** Forwards connections from one address to another. Several targets are tried round-robin until one accepts. */

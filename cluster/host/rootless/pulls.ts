@@ -16,26 +16,26 @@ import type { Frames, Listener } from "../../../platform/mod.ts";
  * closing it cancels the pull.
  */
 
-interface Question {
+interface PullRequest {
   readonly name: string;
   readonly credentials: readonly RegistryCredentials[];
 }
 
-type Answer =
+type PullResponse =
   | { readonly kind: "progress"; readonly progress: PullProgress }
   | { readonly kind: "image"; readonly image: StoredImage }
   | { readonly kind: "error"; readonly error: ImageErrorKind; readonly message: string };
 
-/** @param address a unix socket that only this user can open */
+/** Serves pull requests. @param address a Unix socket that only this user can open */
 export function servePulls(address: string, store: Pick<ImageStore, "pull">, frames: Frames): Promise<Listener> {
   return frames.listen(address, {}, (connection) => {
-    const calledOff = new AbortController();
-    const send = (answer: Answer) => connection.send(utf8(JSON.stringify(answer)));
-    connection.onClose = () => calledOff.abort(new DOMException("Nobody waits for the image", "AbortError"));
+    const cancellation = new AbortController();
+    const send = (answer: PullResponse) => connection.send(utf8(JSON.stringify(answer)));
+    connection.onClose = () => cancellation.abort(new DOMException("Nobody waits for the image", "AbortError"));
     connection.onFrame = (frame) => {
-      const { name, credentials } = JSON.parse(fromUtf8(frame)) as Question; // both ends are one program
+      const { name, credentials } = JSON.parse(fromUtf8(frame)) as PullRequest; // The client is this same program.
       const onProgress = (progress: PullProgress) => send({ kind: "progress", progress });
-      store.pull(name, { credentials, onProgress, signal: calledOff.signal }).then(
+      store.pull(name, { credentials, onProgress, signal: cancellation.signal }).then(
         (image) => send({ kind: "image", image }),
         (error: unknown) =>
           send({
@@ -65,12 +65,12 @@ export function withRemotePulls(store: ImageStore, address: string, frames: Fram
         return await new Promise<StoredImage>((resolve, reject) => {
           connection.onClose = () => reject(new ImageError("unreachable", `the pull of ${name} was interrupted`));
           connection.onFrame = (frame) => {
-            const answer = JSON.parse(fromUtf8(frame)) as Answer;
+            const answer = JSON.parse(fromUtf8(frame)) as PullResponse;
             if (answer.kind === "progress") onProgress?.(answer.progress);
             else if (answer.kind === "image") resolve(answer.image);
             else reject(new ImageError(answer.error, answer.message));
           };
-          connection.send(utf8(JSON.stringify({ name, credentials } satisfies Question)));
+          connection.send(utf8(JSON.stringify({ name, credentials } satisfies PullRequest)));
         });
       } catch (error) {
         signal?.throwIfAborted();

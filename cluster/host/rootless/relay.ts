@@ -5,12 +5,9 @@ import { type ClusterSpec, isRootless, workerOf } from "../../model/mod.ts";
 
 /** The relay listens on every address of a node, so it uses a port that pods are unlikely to need. */
 const port = 15_001;
-const againMs = 1_000;
+const restartDelayMs = 1_000;
 
-/**
- * Where the pods' outgoing TCP connections are redirected while neither pasta nor slirp4netns runs. Undefined unless
- * rootless.
- */
+/** Returns the relay address for pod egress when neither pasta nor slirp4netns runs. Undefined unless rootless. */
 export function relayOf(spec: ClusterSpec): { address: string; port: number } | undefined {
   if (!isRootless(spec)) return undefined;
   return { address: workerOf(spec, 1).address, port };
@@ -24,9 +21,9 @@ export async function superviseRelay(spec: ClusterSpec, dataDirectory: string, p
   const launcher = createLauncher(platform, { directory: `${directory}/launcher`, processor: Deno.build.arch });
   const outlet = `../${layout.outlet.slice(layout.outlet.lastIndexOf("/") + 1)}`;
   const pidFile = `${dataDirectory}/${layout.relayPid}`;
-  // The previous supervisor's relay still holds the port. Its connections have their own processes, and continue.
+  // The previous supervisor's relay still holds the port. Its connections are separate processes and survive.
   const former = await runningProcess(pidFile);
-  if (former !== null) await killAlone(former, againMs);
+  if (former !== null) await killAlone(former, restartDelayMs);
   for (;;) {
     try {
       const { pid, ended } = await launcher.startRelay({
@@ -42,6 +39,6 @@ export async function superviseRelay(spec: ClusterSpec, dataDirectory: string, p
         error: String(error),
       });
     }
-    await platform.timers.sleep(againMs);
+    await platform.timers.sleep(restartDelayMs);
   }
 }

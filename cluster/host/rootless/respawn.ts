@@ -1,9 +1,9 @@
 import type { Command } from "../../system/mod.ts";
 
 /**
- * Wraps a command in a shell loop that restarts it when it exits. The helpers outside a rootless cluster's namespaces
- * have no supervisor, and a shell costs 1 MB where Deno costs 30. A command that exits at once five times in a row is
- * abandoned for the next fallback. The shell leads the process group, so a signal to the group ends both.
+ * Wraps a command in a shell loop that restarts it. Helpers outside a rootless cluster's namespaces have no supervisor,
+ * and a shell costs 1 MB where Deno costs 30. After five immediate exits in a row, the next fallback is used. The shell
+ * leads the process group, so signalling the group stops both.
  */
 export function respawning(command: Command, ...fallbacks: readonly Command[]): Command {
   const commands = [command, ...fallbacks].map(({ program, args }) => [program, ...args]);

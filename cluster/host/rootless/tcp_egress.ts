@@ -7,31 +7,31 @@ import { type ByteConnection, type Network, splice, type StreamListener } from "
  * host.
  */
 
-/** Further connections are closed at once. */
+/** Connections beyond this limit are closed immediately. */
 const connectionsMax = 4_096;
-/** struct sockaddr_in */
+/** The size of `struct sockaddr_in`. */
 export const bytesOfAddress = 16;
 
-/** @param isClosed whether pods are denied a destination */
+/** Dials the destination that each connection names. @param isDenied rejects forbidden destinations */
 export async function serveTcpEgress(
   address: string,
-  isClosed: (host: string) => boolean,
+  isDenied: (host: string) => boolean,
   { streams }: Pick<Network, "streams">,
 ): Promise<StreamListener> {
-  let passing = 0;
+  let activeConnections = 0;
   async function pass(pod: ByteConnection): Promise<void> {
     let receiver: ByteConnection | null = null;
-    passing++;
+    activeConnections++;
     try {
-      const asked = await readAddress(pod);
-      if (passing > connectionsMax || asked === null || isClosed(asked.host)) return;
-      receiver = await streams.dial(`tcp:${asked.host}:${asked.port}`);
+      const destination = await readAddress(pod);
+      if (activeConnections > connectionsMax || destination === null || isDenied(destination.host)) return;
+      receiver = await streams.dial(`tcp:${destination.host}:${destination.port}`);
       await pod.write(Uint8Array.of(1));
       await splice(pod, receiver, { bufferBytes, until: "both" });
     } catch {
       // The destination is unreachable: the pod sees its connection close.
     } finally {
-      passing--;
+      activeConnections--;
       pod.close();
       receiver?.close();
     }

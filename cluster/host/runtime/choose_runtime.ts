@@ -6,23 +6,23 @@ import { type WorkerRuntime, workerRuntimes } from "../../model/mod.ts";
 /** The chosen runtime, and whether this machine can isolate containers. */
 export interface RuntimeChoice extends Isolation {
   readonly runtime: WorkerRuntime;
-  /** Nobody asked for this runtime: `auto` chose it because of the obstacles. */
+  /** True if `auto` fell back to this runtime because containers cannot be isolated. */
   readonly isFallback: boolean;
 }
 
 export interface Isolation {
-  /** Why containers cannot be isolated, each a sentence with its cure; empty when they can. */
+  /** The reasons why containers cannot be isolated, each with its fix. Empty if they can be. */
   readonly obstacles: readonly string[];
-  /** Rootless: the whole cluster lives in an ordinary user's namespaces. */
+  /** Whether the whole cluster runs in an unprivileged user's namespaces. */
   readonly isRootless: boolean;
-  /** The kernel can route connections to Services. */
+  /** Whether the kernel supports routing Services with nftables. */
   readonly hasNftables: boolean;
 }
 
 /** This variable sets the runtime that `auto` means. If it is absent or empty, the best available one is chosen. */
 const preferenceVariable = "SAUROPOD_RUNTIME";
 
-/** The one place that decides what `up --runtime` comes to: isolated containers wherever nothing stands in their way. */
+/** Resolves `up --runtime`. `auto` picks isolated containers if the machine supports them. */
 export async function chooseRuntime(asked: WorkerRuntime | "auto"): Promise<RuntimeChoice> {
   const wanted = wantedRuntime(asked);
   const isolation = await readIsolation({
@@ -45,7 +45,7 @@ export function wantedRuntime(asked: WorkerRuntime | "auto"): WorkerRuntime | nu
 
 export interface Machine {
   readonly os: string;
-  /** Null: there is no such file. */
+  /** Returns null if the file does not exist. */
   read(path: string): Promise<string | null>;
   tryHost(isRootless: boolean): Promise<HostTrial>;
 }

@@ -1,12 +1,12 @@
 /**
- * Where a cluster's processes live under systemd. Left in the caller's cgroup, a rootless cluster could set no limits, and
- * root's would lose its supervisor and shims, but not its containers, when the caller's unit stops. So:
+ * Chooses a cluster's cgroup under systemd. In the caller's cgroup, a rootless cluster could not set limits, and a root
+ * cluster would lose its supervisor and shims, but not its containers, when the caller's unit stops.
  *
- * - started by a service with `Delegate=yes`, everything stays below that service's cgroup;
- * - a rootless cluster otherwise gets a delegated scope, with its pods below it;
- * - root's gets a plain scope, and its pods stay at the top, where every controller is available.
+ * - Under a service with `Delegate=yes`, everything stays below that service's cgroup.
+ * - Otherwise a rootless cluster gets a delegated scope, with its pods below it.
+ * - A root cluster gets a plain scope. Its pods stay at the top level, where all controllers are available.
  *
- * A delegated cgroup is recorded in the cluster's directory, so that any login finds it.
+ * A delegated cgroup is recorded in the cluster's directory, so that any login session can find it.
  */
 import type { Platform } from "../../../platform/mod.ts";
 import { type Command, exists, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
@@ -14,7 +14,9 @@ import { dataDirectory } from "../../directory/mod.ts";
 import { cgroupNameOf, type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
 import { cgroupMount, findDelegatedService, isLingering, tryScopes } from "./systemd.ts";
 
-/** Records the cgroup that it runs in unless one is recorded, and moves below that: only leaves may hold processes. */
+/**
+ * A script that records its cgroup, unless one is recorded, and moves into a child, as only leaves may hold processes.
+ */
 const enterLeaf = `
 record=$1 leaf=$2; shift 2
 [ -s "$record" ] || echo "${cgroupMount}$(sed -n 's/^0:://p' /proc/self/cgroup)" >"$record"
@@ -30,15 +32,15 @@ function recordPath(name: string): string {
   return `${dataDirectory(name)}/run/cgroup`;
 }
 
-/** The cluster's delegated cgroup; null: it has none, or that has gone. */
+/** Returns the cluster's delegated cgroup, or null if it has none or it no longer exists. */
 export async function readClusterCgroup(name: string): Promise<string | null> {
   const path = (await readTextIfPresent(recordPath(name)))?.trim() ?? "";
   return path.startsWith(`${cgroupMount}/`) && exists(path) ? path : null;
 }
 
 /**
- * How to start the supervisor so that it, and all that it starts, lies in the right cgroup.
- * @param isTakeover components of the cluster are running: their pods' cgroups must stay where they are
+ * Returns a command wrapper that starts the supervisor and its children in the right cgroup.
+ * @param isTakeover true if components are already running, so the pods' cgroups must not move
  */
 export async function supervisorPlacement(
   spec: ClusterSpec,
@@ -61,7 +63,7 @@ export async function supervisorPlacement(
   }
   const scopes = await tryScopes();
   if (scopes === null) return unchanged;
-  // A user may move a process only within their manager's tree, and a login lies outside of it.
+  // A user can move processes only within their systemd manager's tree, and login sessions are outside it.
   if (await readClusterCgroup(name) !== null) return (command) => scopes.wrap(inLeaf(command));
   const options = [...unitOptions(name, ""), "--property=TasksMax=infinity"];
   if (!isRootless(spec)) return (command) => scopes.wrap(command, options);
@@ -69,8 +71,8 @@ export async function supervisorPlacement(
 }
 
 /**
- * For the processes that a rootless cluster has on the host's network. Without lingering they stay in the login session,
- * which keeps the user's manager, and so the cluster's scope, from being stopped at logout.
+ * Gives a rootless cluster's host-side helper its own scope. Without lingering, the helper stays in the login session
+ * instead, which keeps the user's systemd manager, and so the cluster, alive after logout.
  */
 export async function inHelperScope(name: string, role: string, command: Command): Promise<Command> {
   const scopes = await tryScopes();
@@ -78,14 +80,14 @@ export async function inHelperScope(name: string, role: string, command: Command
   return scopes.wrap(command, unitOptions(name, `-${role}`));
 }
 
-/** The name is new every time: systemd may not have collected the last scope yet. */
+/** The unit name is randomized, because systemd may not have garbage-collected the previous scope yet. */
 function unitOptions(name: string, suffix: string): string[] {
   return [`--unit=sauropod-${name}${suffix}-${crypto.randomUUID().slice(0, 8)}`, `--description=Sauropod ${name}`];
 }
 
 /**
- * Kills and removes the pods' cgroups below the recorded cgroup. systemd collects a scope that is empty.
- * @return false: none was recorded, so they are wherever the kubelet could make them
+ * Kills and removes the pods' cgroups below the recorded cgroup. systemd removes the empty scope itself.
+ * @return false if no cgroup was recorded, so the pods' cgroups are wherever the kubelet created them
  */
 export async function removeClusterCgroup(spec: ClusterSpec, { timers }: Pick<Platform, "timers">): Promise<boolean> {
   if (await readTextIfPresent(recordPath(spec.name)) === null) return false;
@@ -100,7 +102,7 @@ export async function removeClusterCgroup(spec: ClusterSpec, { timers }: Pick<Pl
   return true;
 }
 
-/** With those below it. False: processes are still leaving. */
+/** Removes a cgroup and its descendants. Returns false if processes are still exiting. */
 async function removeCgroup(path: string): Promise<boolean> {
   try {
     for await (const { name, isDirectory } of Deno.readDir(path)) {

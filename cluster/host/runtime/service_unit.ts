@@ -1,17 +1,17 @@
 /** The systemd unit that starts a cluster at boot. */
 import { type Command, usageError } from "../../system/mod.ts";
 
-/** The first line of every unit written here. A file without it is somebody else's, and is never changed. */
+/** The first line of every generated unit. A file without it is never modified. */
 export const unitMarker = "# Written by sauropod service install.";
 
 export interface UnitSettings {
   readonly name: string;
-  /** The cluster's spec: once `down` has removed it, the unit does nothing. */
+  /** The path of the cluster's spec. Once `down` removes that file, the unit does nothing. */
   readonly specPath: string;
-  /** The CLI, without a verb. */
+  /** The command that runs the CLI, without a verb. */
   readonly command: Command;
   readonly environment: Readonly<Record<string, string>>;
-  /** For a user's service manager, which knows none of the system's targets. */
+  /** True for a user unit, which cannot depend on system targets. */
   readonly isUsers: boolean;
 }
 
@@ -19,9 +19,9 @@ export function unitName(name: string): string {
   return `sauropod-${name}.service`;
 }
 
-/** @throws CliError for a path or a value that a unit cannot hold */
+/** @throws CliError if a path or value contains control characters */
 export function unitText({ name, specPath, command, environment, isUsers }: UnitSettings): string {
-  // Only arguments have variables replaced in them.
+  // systemd expands variables in arguments, but not in the program path.
   const run = (...verb: string[]) =>
     [
       quoted(command.program),

@@ -4,7 +4,7 @@ import { type Command, exists, stretched } from "../../system/mod.ts";
 export const cgroupMount = "/sys/fs/cgroup";
 const responseMs = 15_000;
 
-/** Wraps a command so that it runs in a new scope. @param options of systemd-run */
+/** Wraps a command so that it runs in a new scope. @param options extra systemd-run options */
 export type InScope = (command: Command, options?: readonly string[]) => Command;
 
 export interface Scopes {
@@ -17,12 +17,12 @@ export function hasSystemd(): boolean {
   return exists("/run/systemd/system");
 }
 
-/** Tries a scope of this user's manager, or for root of the system's. Null: there is none, or cgroups are version 1. */
+/** Tests creating a user scope, or a system scope for root. Returns null without systemd or cgroup v2. */
 export async function tryScopes(): Promise<Scopes | null> {
   const isRoot = Deno.uid() === 0;
   if (!hasSystemd() || !exists(`${cgroupMount}/cgroup.controllers`)) return null;
   if (!isRoot && !exists(`${runtimeDirectory()}/systemd`)) return null;
-  // Newer versions would replace `$NAME` in the command's arguments.
+  // Newer versions of systemd-run expand `$NAME` in the command's arguments unless told not to.
   const expands = (await outputOf({ program: "systemd-run", args: ["--help"] }))?.includes("--expand-environment");
   const flags = ["--scope", "--quiet", "--collect", ...expands === true ? ["--expand-environment=no"] : []];
   const wrap: InScope = ({ program, args }, options = []) =>
@@ -32,7 +32,7 @@ export async function tryScopes(): Promise<Scopes | null> {
   return controllers === null ? null : { wrap, controllers: controllers.split(" ") };
 }
 
-/** The cgroup of the service that this process belongs to, if that has `Delegate=yes`. */
+/** Returns the cgroup of this process's service if it has `Delegate=yes`, and null otherwise. */
 export async function findDelegatedService(): Promise<string | null> {
   const service = serviceOf(await ownCgroup());
   if (service === null || !hasSystemd() || !exists(`${cgroupMount}/cgroup.controllers`)) return null;
@@ -40,7 +40,7 @@ export async function findDelegatedService(): Promise<string | null> {
   return await outputOf(show) === "yes" ? cgroupMount + service.cgroup : null;
 }
 
-/** The innermost unit of a cgroup's path, if it is a service; `isUsers`: of a user's manager. */
+/** Returns the innermost unit of a cgroup path if it is a service. `isUsers` is true for a user unit. */
 export function serviceOf(path: string): { cgroup: string; unit: string; isUsers: boolean } | null {
   const parts = path.split("/");
   const at = parts.findLastIndex((part) => /\.(service|scope)$/.test(part));
@@ -67,7 +67,9 @@ export async function endsAtLogout({ hasScope }: { readonly hasScope: boolean })
   return await outputOf({ program: "busctl", args: ["get-property", ...logind, "KillUserProcesses"] }) === "b true";
 }
 
-/** Also after `su` or in cron, where the variable that leads to the user's manager is unset or another user's. */
+/**
+ * Builds a systemd command. For a user manager it sets XDG_RUNTIME_DIR, which is unset or wrong after `su` or in cron.
+ */
 export function managerCommand(program: string, args: readonly string[], isUsers: boolean): Command {
   if (!isUsers) return { program, args };
   return { program: "env", args: [`XDG_RUNTIME_DIR=${runtimeDirectory()}`, program, "--user", ...args] };
@@ -81,7 +83,7 @@ async function ownCgroup(): Promise<string> {
   return /^0::(.*)$/m.exec(await Deno.readTextFile("/proc/self/cgroup").catch(() => ""))?.[1] ?? "";
 }
 
-/** Trimmed; null when the program is missing, fails or hangs. */
+/** Returns a command's trimmed output, or null if it is missing, fails or times out. */
 async function outputOf({ program, args }: Command): Promise<string | null> {
   try {
     const signal = AbortSignal.timeout(stretched(responseMs));

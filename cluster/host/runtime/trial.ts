@@ -7,19 +7,19 @@ import { explainNamespaceFailure, noUnshare } from "./user_namespaces.ts";
 export const oldestTestedKernel = [6, 1] as const;
 
 export interface HostTrial {
-  /** Why containers cannot run, with the cure; null: they can. */
+  /** The reason why containers cannot run, with its fix, or null if they can. */
   readonly obstacle: string | null;
-  /** The kernel can route connections to Services. */
+  /** Whether the kernel supports routing Services with nftables. */
   readonly hasNftables: boolean;
 }
 
-/** Makes what a container needs on the file system of `home`, which need not exist yet, and leaves nothing behind. */
+/** Tests whether containers can run on the filesystem of `home`, which need not exist yet. Leaves nothing behind. */
 export async function tryHost(home: string, { isRootless }: { readonly isRootless: boolean }): Promise<HostTrial> {
   const { tryContainers } = await import("../../../containers/mod.ts");
   const platform = createDenoPlatform({ component: "cluster", logLevel: "error" });
   const [program, args] = ["unshare", ["--user", "--map-root-user"]];
   const wrapper = isRootless ? { wrapper: { program, args, path: Deno.env.get("PATH") ?? "" } } : {};
-  // A home that cannot be written to has its own error, later.
+  // Fall back to the system's temporary directory. An unwritable home is reported later.
   const directory = await Deno.makeTempDir({ dir: await nearestDirectory(home), prefix: ".sauropod-trial-" })
     .catch(() => Deno.makeTempDir({ prefix: "sauropod-trial-" }));
   let result: TrialResult;
@@ -40,7 +40,7 @@ export interface TrialContext {
   readonly read: (path: string) => Promise<string | null>;
 }
 
-/** Cause and cure, in one sentence. */
+/** Describes a failed container test and its fix in one sentence. */
 export async function explainTrial(
   result: Exclude<TrialResult, { kind: "passed" }>,
   { home, isRootless, read }: TrialContext,

@@ -28,7 +28,7 @@ export function sysctlPath({ name }: NamespaceSysctl): string {
   return `/proc/sys/${name.replace(".", "/")}`;
 }
 
-/** Cause and cure of a failure to enter a user namespace. @param detail what failed, in the system's words */
+/** Explains why entering a user namespace failed, and how to fix it. @param detail the system's error message */
 export async function explainNamespaceFailure(detail: string, read: Read): Promise<string> {
   const values = await Promise.all(namespaceSysctls.map((each) => read(sysctlPath(each)).catch(() => null)));
   const sysctl = namespaceSysctls.find(({ denies }, i) => values[i]?.trim() === denies);
@@ -41,7 +41,7 @@ export async function explainNamespaceFailure(detail: string, read: Read): Promi
 
 export const noUnshare = "The program unshare is missing, which rootless clusters need: install util-linux";
 
-/** Tries to enter a user namespace. @return why it failed, with the cure; null: it works */
+/** Tries to enter a user namespace. @return the reason for a failure, with its fix, or null on success */
 export async function findNamespaceObstacle(): Promise<string | null> {
   try {
     const args = ["--user", "--map-root-user", "--mount", "true"];

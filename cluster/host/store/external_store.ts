@@ -1,10 +1,10 @@
 import { readUserFile, usageError } from "../../system/mod.ts";
 import type { ExternalStore } from "../../model/mod.ts";
 
-/** `--store etcd://host:port,...` and the files of its TLS flags. */
+/** The value of `--store etcd://host:port,...` and its TLS flags. */
 export interface ExternalStoreRequest {
   readonly url: string;
-  /** Paths of PEM files. `caFile` alone: TLS without a client certificate. */
+  /** Paths of PEM files. With only `caFile`, TLS is used without a client certificate. */
   readonly caFile: string | undefined;
   readonly certFile: string | undefined;
   readonly keyFile: string | undefined;
@@ -23,8 +23,8 @@ export async function readExternalStore(
 ): Promise<{ store: ExternalStore; files: readonly (readonly [name: string, text: string])[] }> {
   const { url, caFile, certFile, keyFile } = request;
   const hosts = /^etcd:\/\/(.+)$/.exec(url)?.[1]?.split(",") ?? [];
-  const sound = hosts.length > 0 && hosts.every((host) => /^[A-Za-z0-9.-]+:[0-9]{1,5}$/.test(host));
-  if (!sound) {
+  const isValid = hosts.length > 0 && hosts.every((host) => /^[A-Za-z0-9.-]+:[0-9]{1,5}$/.test(host));
+  if (!isValid) {
     throw usageError(`Invalid --store "${url}": must be etcd://host:port, with further endpoints separated by commas`);
   }
   if ((certFile === undefined) !== (keyFile === undefined)) {

@@ -2,7 +2,7 @@ import { dataDirectory, layout } from "../../directory/mod.ts";
 import { readTextIfPresent } from "../../system/mod.ts";
 import { type ClusterSpec, otherMachines, storeMembers, storeName } from "../../model/mod.ts";
 
-/** A store member that refuses to run on its data leaves the reason in a file, and removes it when it starts again. */
+/** The reason why a store member refused to start. It is kept in a file until the member starts successfully. */
 
 export interface MemberProblem {
   readonly name: string;
@@ -15,7 +15,7 @@ export function problemPath(root: string, member: string): string {
   return `${root}/${layout.run}/${member}.problem`;
 }
 
-/** As of each member's last attempt to start. */
+/** Returns the problems recorded by each member's last start attempt. */
 export async function memberProblems(spec: ClusterSpec): Promise<MemberProblem[]> {
   const found: { name: string; message: string }[] = [];
   for (const name of storeMembers(spec).map(storeName)) {
@@ -25,7 +25,7 @@ export async function memberProblems(spec: ClusterSpec): Promise<MemberProblem[]
   return found.map((problem) => ({ ...problem, hint: repairHint(spec, problem.name, found.length) }));
 }
 
-/** @param damaged how many members cannot run, this one included */
+/** Returns the repair command to suggest. @param damaged the number of broken members, including this one */
 export function repairHint(spec: ClusterSpec, member: string, damaged: number): string {
   const members = storeMembers(spec).length;
   const replace = `deno task cluster member replace ${member} --name ${spec.name}`;

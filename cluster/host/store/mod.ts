@@ -1,4 +1,4 @@
-/** The options and the health of the store, which need none of its code. */
+/** Handles the store's options and health without importing the store itself. */
 export { externalStorePki, type ExternalStoreRequest, readExternalStore } from "./external_store.ts";
 export { memberProblems, problemPath } from "./member_problems.ts";
 export { memberOptions, readStoreRequest, type StoreRequest } from "./store_options.ts";

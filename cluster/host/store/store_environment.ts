@@ -1,6 +1,6 @@
 /**
- * Returns the environment of a store member's process. It makes glibc ask for huge pages, because a killed process
- * frees its memory page by page before its connections close and the other members notice.
+ * Returns a store member's environment. It enables huge pages in glibc, because a killed process frees its memory
+ * before its connections close, and fewer pages let the other members notice sooner.
  */
 export function storeEnvironment(): Record<string, string> {
   return { GLIBC_TUNABLES: Deno.env.get("GLIBC_TUNABLES") ?? "glibc.malloc.hugetlb=1" };

@@ -4,7 +4,7 @@ import type { CompactionPolicy, MemberConfig } from "../../../store/mod.ts";
 import { CliError, usageError } from "../../system/mod.ts";
 import type { StoreOptions } from "../../model/mod.ts";
 
-/** The store flags of `up`, named as etcd's are. */
+/** The store flags of `up`, which use etcd's names. */
 export interface StoreRequest {
   readonly autoCompactionMode?: string | undefined;
   readonly autoCompactionRetention?: string | undefined;
@@ -12,12 +12,12 @@ export interface StoreRequest {
   readonly corruptCheckTime?: string | undefined;
 }
 
-/** Closer together, the comparisons would be one that never ends. */
+/** With a shorter interval, the corruption checks would run continuously. */
 const corruptCheckMsMin = 1_000;
-/** Ten samples divide the period, and a compaction for each is enough. */
+/** The period is sampled ten times, and each sample may trigger a compaction. */
 const retentionMsMin = 1_000;
 
-/** @throws CliError in the flag's name */
+/** Parses the store flags. @throws CliError naming the invalid flag */
 export function readStoreRequest(request: StoreRequest): StoreOptions {
   const { quotaBackendBytes, corruptCheckTime } = request;
   return omitUndefined({
@@ -27,7 +27,7 @@ export function readStoreRequest(request: StoreRequest): StoreOptions {
   });
 }
 
-/** The part of a member's configuration that the options say. */
+/** Converts the stored options to member configuration. */
 export function memberOptions(
   { compaction, quotaBytes, corruptCheckMs }: StoreOptions,
 ): Pick<MemberConfig, "compaction" | "quotaBytes" | "hashCheckIntervalMs"> {
@@ -38,7 +38,7 @@ export function memberOptions(
   });
 }
 
-/** etcd: a bare number is hours in mode `periodic` and revisions in mode `revision`; 0 is off. */
+/** As in etcd, a bare number means hours in `periodic` mode and revisions in `revision` mode, and 0 disables it. */
 function compactionOf({ autoCompactionMode, autoCompactionRetention }: StoreRequest): CompactionPolicy | undefined {
   const mode = autoCompactionMode ?? "periodic";
   if (mode !== "periodic" && mode !== "revision") {
@@ -46,7 +46,7 @@ function compactionOf({ autoCompactionMode, autoCompactionRetention }: StoreRequ
   }
   if (autoCompactionRetention === undefined) {
     if (autoCompactionMode === undefined) return undefined;
-    // etcd compacts nothing then: hardly what whoever names a mode has in mind.
+    // etcd would silently disable compaction here, which is unlikely to be what the user wants.
     throw usageError("--auto-compaction-mode needs --auto-compaction-retention", {
       hint: `say how much history is kept, such as ${mode === "periodic" ? "1h" : "100000"}; 0 turns it off`,
     });
@@ -66,10 +66,10 @@ function compactionOf({ autoCompactionMode, autoCompactionRetention }: StoreRequ
   return { mode, keepMs };
 }
 
-/** etcd: 0 is the default, a negative number no quota at all. */
+/** As in etcd, 0 selects the default quota and a negative number disables it. */
 function quotaOf(text: string): StoreOptions {
   if (/^-\d+$/.test(plain(text)) && Number(plain(text)) !== 0) return { quotaBytes: null };
-  const value = told("--quota-backend-bytes", text, () => byteCount(text.replace(/^-(?=0+$)/, "")));
+  const value = withFlagErrors("--quota-backend-bytes", text, () => byteCount(text.replace(/^-(?=0+$)/, "")));
   return value === 0 ? {} : { quotaBytes: value };
 }
 
@@ -88,11 +88,11 @@ function wholeNumber(text: string): number | null {
 const hourMs = 3_600_000;
 
 function durationMs(flag: string, text: string): number {
-  return told(flag, text, () => duration(text));
+  return withFlagErrors(flag, text, () => duration(text));
 }
 
 /** Calls `read`, and adds the flag's name to its error. */
-function told<T>(flag: string, text: string, read: () => T): T {
+function withFlagErrors<T>(flag: string, text: string, read: () => T): T {
   try {
     return read();
   } catch (error) {

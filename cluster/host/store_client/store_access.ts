@@ -3,7 +3,7 @@ import type { RemoteStoreConfig } from "../../../store/mod.ts";
 import { type ClusterSpec, localMemberAddresses, storeClientAddresses } from "../../model/mod.ts";
 import { storeIdOf } from "./store_data.ts";
 
-/** How to reach the members: those of this machine by their sockets, and the others by TLS. */
+/** Returns the client configuration: Unix sockets for local members, and TLS for those on other machines. */
 export function storeAccess(
   spec: ClusterSpec,
   identity: (name: string, authority: string) => TlsIdentity,

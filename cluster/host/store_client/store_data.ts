@@ -4,11 +4,11 @@ import { seedMember, type SeedState, type WatermarkConfig } from "../../../store
 import { changeSpec, layout, parseSpec } from "../../directory/mod.ts";
 import { type ClusterSpec, recoveredRoster, storeMembers, storeName } from "../../model/mod.ts";
 
-/** Where the store's members keep their data inside a cluster's directory (`root`), and how all of it is exchanged. */
+/** Locates and replaces the store members' data inside a cluster's directory (`root`). */
 
 const stagingPrefix = "staged-";
 
-/** Members refuse peers and logs of another id. */
+/** Returns the store's ID. Members reject peers and logs that have a different one. */
 export function storeIdOf(spec: ClusterSpec): string {
   return spec.storeId ?? spec.clusterId;
 }
@@ -17,7 +17,7 @@ export function memberDirectory(root: string, member: string): string {
   return `${root}/data/${member}`;
 }
 
-/** Beside `data/` and not in it, so that it outlives whatever happens to a member's data. */
+/** The watermark is outside `data/`, so that it survives the loss of a member's data. */
 export function watermarkPath(root: string, spec: ClusterSpec, member: string): string {
   return `${root}/members/${storeIdOf(spec)}/${member}`;
 }
@@ -28,15 +28,15 @@ export async function watermarkOf(
   spec: ClusterSpec,
   member: string,
 ): Promise<WatermarkConfig> {
-  // Every release writes the kubeconfig once all members have started: this protects clusters older than watermarks.
+  // Every release writes the kubeconfig after all members have started, so this covers clusters without watermarks.
   const expectsLog = spec.storeId !== undefined || await disk.stat(`${root}/${layout.kubeconfig}`) !== null;
   return { path: watermarkPath(root, spec, member), expectsLog };
 }
 
 /**
- * Gives every member of a stopped cluster `state` under a new store id. The new directories are staged first, and the
- * change of the id in the spec commits: killed before it nothing has changed, after it each member installs its own.
- * @returns the directories in which the former data were set aside
+ * Reseeds every member of a stopped cluster with `state` under a new store ID. The new directories are staged first,
+ * and writing the ID to the spec is the commit point. After a later crash, each member installs its own directory.
+ * @returns the directories that the old data was moved to
  */
 export async function reseedStore(disk: Disk, root: string, state: SeedState): Promise<string[]> {
   const specPath = `${root}/${layout.spec}`;
@@ -56,7 +56,7 @@ export async function reseedStore(disk: Disk, root: string, state: SeedState): P
     throw error;
   }
   const changed = await changeSpec(root, (current) => withStoreId(current, storeId));
-  // The new id must be durable before any directory is exchanged.
+  // The new ID must be durable before any directory is swapped.
   const file = await disk.open(specPath, {});
   await file.sync().finally(() => file.close());
   await disk.syncDirectory(root);
@@ -66,7 +66,7 @@ export async function reseedStore(disk: Disk, root: string, state: SeedState): P
   return setAside;
 }
 
-/** The new store has only this machine's members, so the other machines are no longer the cluster's. */
+/** Sets the new store ID. That store has only local members, so the other machines leave the cluster. */
 function withStoreId(spec: ClusterSpec, storeId: string): ClusterSpec {
   const { isRemoved: _, ...kept } = spec;
   if (spec.roster === undefined) return { ...spec, storeId };
@@ -74,7 +74,7 @@ function withStoreId(spec: ClusterSpec, storeId: string): ClusterSpec {
   return { ...kept, storeId, formerStoreIds, roster: recoveredRoster(spec.roster, spec.machineId ?? "", Date.now()) };
 }
 
-/** Finishes a committed `reseedStore` for one member; otherwise does nothing. @returns what it set aside */
+/** Completes a committed `reseedStore` for one member, if there is one. @returns where the old data was moved */
 export async function installStaged(disk: Disk, root: string, spec: ClusterSpec, member: string): Promise<string[]> {
   if (spec.storeId === undefined) return [];
   const staged = stagedDirectory(root, spec.storeId, member);

@@ -11,9 +11,9 @@ import {
 
 /** The options of the HTTP server of a component other than the apiserver. */
 export interface ComponentServerOptions {
-  /** `https://127.64.0.10:10259/metrics`: the address to listen at. */
+  /** The URL to listen on, such as `https://127.64.0.10:10259/metrics`. */
   readonly url: string;
-  /** Both, for https; absent: plain HTTP, for everyone on this machine. */
+  /** Enables HTTPS with authorization. If omitted, plain HTTP is served without authentication. */
   readonly secure?: { readonly tls: TlsIdentity; readonly auth: DelegatedAuth };
   readonly isReady: () => boolean;
 }
@@ -32,9 +32,9 @@ export async function serveComponent(
 }
 
 /**
- * /healthz, /livez and /readyz for everyone, as upstream's `--authorization-always-allow-paths` has it, and /metrics for
- * whoever may get that path.
- * @param auth null: everyone who reaches the server may
+ * Serves /healthz, /livez and /readyz without authentication, like upstream's `--authorization-always-allow-paths`, and
+ * /metrics to authorized clients.
+ * @param auth null disables authorization
  */
 export function componentHandler(
   { metrics, isReady, auth }: { metrics: Metrics; isReady: () => boolean; auth: DelegatedAuth | null },

@@ -3,24 +3,24 @@ import { dataDirectory, layout } from "../../directory/mod.ts";
 
 /** sockaddr_un.sun_path less the final NUL. */
 const unixPathBytesMax = 107;
-/** A paused process takes the connection, and says nothing. */
-const answerMs = 10_000;
+/** A timeout is needed because a paused process accepts the connection but never responds. */
+const responseTimeoutMs = 10_000;
 
 /**
- * Hands `use` the path of one of a cluster's sockets. Where the home directory is too long for that, this process moves into
- * the data directory for the time of the call.
+ * Calls `use` with the path of a cluster's socket. If the absolute path is too long, it changes into the data directory
+ * for the call and passes a relative one.
  */
 export async function atSocket<T>(cluster: string, socket: string, use: (path: string) => Promise<T>): Promise<T> {
   if (hasAbsoluteSocketPath(cluster, socket)) return await use(`${dataDirectory(cluster)}/${socket}`);
   return await inDirectory(dataDirectory(cluster), () => use(socket));
 }
 
-/** False: {@linkcode atSocket} changes the working directory, so no other cluster may be worked on at the same time. */
+/** If this is false, {@linkcode atSocket} changes the working directory, so clusters must be handled one at a time. */
 export function hasAbsoluteSocketPath(cluster: string, socket: string): boolean {
   return utf8(`${dataDirectory(cluster)}/${socket}`).length <= unixPathBytesMax;
 }
 
-/** Moves this process into a directory for the time of `work`. */
+/** Changes the working directory for the duration of `work`. */
 export async function inDirectory<T>(directory: string, work: () => Promise<T>): Promise<T> {
   const before = Deno.cwd();
   Deno.chdir(directory);
@@ -31,11 +31,11 @@ export async function inDirectory<T>(directory: string, work: () => Promise<T>):
   }
 }
 
-/** One GET of what a component tells the cluster's owner alone. Null: it does not run, or has no such thing. */
+/** Sends a GET to a component's private socket. Returns null if the component is down or returns an error. */
 export function askComponent(cluster: string, component: string, target: string): Promise<string | null> {
   return atSocket(cluster, `${layout.run}/${component}.sock`, async (path) => {
     using client = Deno.createHttpClient({ proxy: { transport: "unix", path } });
-    const options = { client, signal: AbortSignal.timeout(answerMs) };
+    const options = { client, signal: AbortSignal.timeout(responseTimeoutMs) };
     const response = await fetch(`http://localhost${target}`, options);
     const text = await response.text();
     return response.ok ? text : null;

@@ -5,7 +5,7 @@ import { fieldsOf } from "../../system/mod.ts";
 import type { MemoryGrowth } from "../../model/mod.ts";
 import type { Versions } from "./versions.ts";
 
-/** How a component stands, as the supervisor knows it. */
+/** A component's state, as seen by the supervisor. */
 export type ComponentState = "starting" | "ready" | "unresponsive" | "paused" | "waiting" | "stopped";
 
 export interface ComponentStatus {
@@ -16,16 +16,16 @@ export interface ComponentStatus {
   readonly address: string;
   /** `leader`, `follower`, `standby`, or "" for kinds that elect none. */
   readonly role: string;
-  /** The component's own description of its state, for people: `term 2, commit 1042`. */
+  /** A human-readable status from the component, such as `term 2, commit 1042`. */
   readonly detail: string;
   readonly ready: boolean;
   readonly state: ComponentState;
   readonly restarts: number;
-  /** From the first start to the first ready. */
+  /** The time from the first start until the component first became ready. */
   readonly readyAfterMs: number | null;
   /** Whether the process dates from before the last upgrade. */
   readonly inherited?: true;
-  /** A standby of a cluster that has just become ready without it: it will be ready in a moment. */
+  /** Marks a deferred standby that is expected to become ready shortly after the cluster. */
   readonly imminent?: true;
   /** This is set when the component's memory has grown far beyond what the cluster's data explains. */
   readonly memoryGrowth?: MemoryGrowth;
@@ -34,11 +34,11 @@ export interface ComponentStatus {
 /** A request on the supervisor's socket. Requests travel as JSON frames. */
 export type ControlRequest =
   /**
-   * With `whileReady`, the response is held back for a short time while exactly so many components are ready. The supervisor
-   * of an earlier release responds at once.
+   * With `whileReady`, this long-polls briefly while exactly that many components are ready. Older supervisors respond
+   * immediately.
    */
   | { readonly op: "status"; readonly whileReady?: number }
-  /** From a component: I serve; or: my role changed. */
+  /** A component reports its readiness or a role change. */
   | {
     readonly op: "report";
     readonly name: string;
@@ -47,36 +47,36 @@ export type ControlRequest =
     readonly role: string;
     readonly detail: string;
   }
-  /** From a component: tell me what is wrong on purpose, now and at every change. The connection stays open. */
+  /** A component subscribes to the fault table. The connection stays open. */
   | { readonly op: "listen"; readonly name: string; readonly pid: number }
-  /** From a component, on the connection of `listen`: its event loop turns. No response. */
+  /** A component shows that its event loop is running. It is sent on the `listen` connection and has no response. */
   | { readonly op: "heartbeat" }
-  /** Answered when the components know of it; `change: null` only asks. */
+  /** Changes the faults and responds once the components have acknowledged. `change: null` only reads them. */
   | { readonly op: "faults"; readonly change: FaultChange | null }
-  /** The spec has changed: starts the components that are new in it, ends those that have gone. Answered when they have. */
+  /** Starts and stops components to match the changed spec, then responds. */
   | { readonly op: "reload" }
-  /** A federation's members have changed: opens and closes the paths to their pods. Answered when that is done. */
+  /** Updates the links to the pods of the federation's other members, then responds. */
   | { readonly op: "relink" }
-  /** Ends a component in good order and starts it again. Answered when the new process runs, ready or not. */
+  /** Restarts a component gracefully. Responds once the new process is running, even if it is not ready. */
   | { readonly op: "replace"; readonly name: string }
-  /** Ends every component, then the supervisor. Answered when all have gone. */
+  /** Stops every component, responds, and then exits. */
   | { readonly op: "shutdown" };
 
 export type ControlResponse =
   | {
     readonly op: "status";
     readonly supervisorPid: number;
-    /** Absent: of a supervisor that was started before it said so. */
+    /** Older supervisors omit this. */
     readonly versions?: Versions;
-    /** The format of rosters that it understands; absent: none. */
+    /** The roster format that the supervisor supports. Absent if it supports none. */
     readonly rosterFormat?: number;
     readonly components: readonly ComponentStatus[];
-    /** The latest step of this machine's clock. */
+    /** The most recent jump of this machine's clock. */
     readonly clockStep?: ClockStep | null;
   }
-  /** `silent`: components that run and have not said that they know of it. */
+  /** `silent` lists the running components that have not acknowledged the table. */
   | { readonly op: "faults"; readonly table: FaultTable; readonly silent: readonly string[] }
-  /** To a component that listens. */
+  /** Sent to the components that subscribed with `listen`. */
   | { readonly op: "table"; readonly table: FaultTable }
   | { readonly op: "done" }
   | { readonly op: "refused"; readonly reason: string };
@@ -85,7 +85,7 @@ export function encodeControl(message: ControlRequest | ControlResponse): Uint8A
   return utf8(JSON.stringify(message));
 }
 
-/** The frame as a request, or null when it is none. */
+/** Decodes a request frame. Returns null if it is invalid. */
 export function decodeRequest(frame: Uint8Array): ControlRequest | null {
   const value = fieldsOf(frame);
   if (value.op === "status" && typeof value.whileReady === "number") {
@@ -115,7 +115,7 @@ export function decodeRequest(frame: Uint8Array): ControlRequest | null {
 
 function decodeResponse(frame: Uint8Array): ControlResponse | null {
   const value = fieldsOf(frame);
-  // The two ends are one program of one version; the shape is checked as far as a wrong peer would show.
+  // Both ends are the same program, so the shape is checked only enough to detect a wrong peer.
   if (value.op === "status" && Array.isArray(value.components)) return value as unknown as ControlResponse;
   if (value.op === "faults" && typeof value.table === "object") return value as unknown as ControlResponse;
   if (value.op === "done" || value.op === "refused") return value as unknown as ControlResponse;
@@ -123,8 +123,8 @@ function decodeResponse(frame: Uint8Array): ControlResponse | null {
 }
 
 /**
- * One request, one response, one connection. Null when nobody listens at `address` or it closes before it responds.
- * @param signal ends the wait, with its reason
+ * Sends one request on a new connection. Returns null if the dial fails or the connection closes without a response.
+ * @param signal aborts the call with its reason
  */
 export async function callControl(
   network: Network,

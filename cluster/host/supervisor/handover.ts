@@ -4,8 +4,8 @@ import { layout } from "../../directory/mod.ts";
 import { identify, isAlive, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
 
 /**
- * Hands running components over from one supervisor to the next. It needs only the first one's status, which every
- * released version reports.
+ * Hands running components over to a new supervisor. It needs only the old supervisor's status, which every release
+ * reports.
  */
 
 export interface Inherited {
@@ -30,5 +30,6 @@ export async function takeHandover(directory: string): Promise<Inherited[]> {
   const text = await readTextIfPresent(path);
   if (text === null) return [];
   await Deno.remove(path);
-  return (JSON.parse(text) as Inherited[]).filter(({ process }) => isAlive(process)); // as written above
+  // `writeHandover` wrote this file.
+  return (JSON.parse(text) as Inherited[]).filter(({ process }) => isAlive(process));
 }

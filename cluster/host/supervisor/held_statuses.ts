@@ -1,9 +1,9 @@
 import type { Timers } from "../../../platform/mod.ts";
 
-/** Restarts and deadlines are noticed this late by whoever waits for components to become ready. */
+/** The longest that a status request is held, and so the delay with which a waiter notices restarts and deadlines. */
 export const holdStatusMs = 250;
 
-/** The `status` requests that wait for another number of ready components. */
+/** The long-polling `status` requests, which wait for the number of ready components to change. */
 export class HeldStatuses {
   readonly #checks = new Set<() => void>();
   readonly #countReady: () => number;
@@ -14,7 +14,7 @@ export class HeldStatuses {
     this.#timers = timers;
   }
 
-  /** Calls `respond` once: when the number is not `whileReady`, or after {@linkcode holdStatusMs}. */
+  /** Calls `respond` once, when the ready count differs from `whileReady` or after {@linkcode holdStatusMs}. */
   hold(whileReady: number, respond: () => void): void {
     const release = () => {
       timer.cancel();
@@ -29,7 +29,7 @@ export class HeldStatuses {
     check();
   }
 
-  /** To be called when a component has reported. */
+  /** Call this after every component report. */
   checkAll(): void {
     for (const check of this.#checks) check();
   }

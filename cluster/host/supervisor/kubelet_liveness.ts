@@ -4,14 +4,14 @@ import { layout } from "../../directory/mod.ts";
 import { ageMs, isStopped } from "./process_state.ts";
 import { isAlive } from "../../system/mod.ts";
 
-/** Thousands of simulated nodes may fall silent at once, and share one process. */
+/** Results are cached because thousands of simulated nodes share one process and may miss heartbeats together. */
 const cacheMs = 100;
 
 /**
- * For the node lifecycle controller, which shares a machine with the kubelets: whether a silent node's kubelet is merely
- * slow. It is when its process has been there for all of the silence and is not stopped, and no fault is injected. So a
- * kubelet that an experiment kills, pauses or cuts off keeps the short grace period.
- * @param directory the cluster's own
+ * Returns a check by which the node lifecycle controller tells a slow local kubelet from a failed one. A kubelet is
+ * only slow if its process has run throughout the silence, is not stopped, and no fault is injected. A kubelet that an
+ * experiment kills, pauses or partitions thus keeps the short grace period.
+ * @param directory the cluster's data directory
  */
 export function createKubeletLiveness(directory: string): (node: string, silentMs: number) => boolean {
   let cache = { at: -Infinity, ages: new Map<string, number>() };
@@ -24,7 +24,7 @@ export function createKubeletLiveness(directory: string): (node: string, silentM
   };
 }
 
-/** The ages of the components that are running, by name; none while a fault is injected. */
+/** Returns the running components' process ages by name, or an empty map while a fault is injected. */
 function readAges(directory: string): Map<string, number> {
   try {
     if (!isEmpty(decodeTable(Deno.readTextFileSync(`${directory}/${layout.faults}`)))) return new Map();
@@ -34,6 +34,6 @@ function readAges(directory: string): Map<string, number> {
     const running = components.filter((each) => isAlive(each) && !isStopped(each.pid));
     return new Map(running.map((each) => [each.name, ageMs(each)]));
   } catch {
-    return new Map(); // No supervisor has written them.
+    return new Map(); // No supervisor has written these files.
   }
 }

@@ -4,8 +4,8 @@ import type { Platform } from "../../../platform/mod.ts";
 import { components, type Instance } from "../../model/mod.ts";
 
 /**
- * Frees the Lease of a component whose process has ended, so that a standby leads at once and a Lease may be long enough
- * for a busy machine. Nothing is lost when it fails: the Lease expires, or the restarted process finds it is its own.
+ * Releases the Lease of an exited component, so that a standby takes over immediately even though Leases are long. A
+ * failure is harmless: the Lease expires, or the restarted process reclaims it.
  */
 export async function releaseLeaseOf(
   { kind, name }: Instance,

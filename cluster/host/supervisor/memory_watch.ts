@@ -9,7 +9,7 @@ const responseMs = 5_000;
 
 export interface MemoryWatchConfig {
   readonly dataDirectory: string;
-  /** Where this machine's store members are scraped. */
+  /** Returns the metrics URLs of this machine's store members. */
   readonly storeMetricsUrls: () => readonly string[];
 }
 
@@ -19,7 +19,9 @@ function anonymousBytes(pid: number): number {
   return sizes.reduce((sum, [, kilobytes]) => sum + 1024 * Number(kilobytes), 0);
 }
 
-/** Reports components whose memory the cluster's data does not explain. It restarts none: it may be wrong. */
+/**
+ * Reports components that use more memory than the cluster's data explains. It is a heuristic, so it restarts nothing.
+ */
 export class MemoryWatch {
   readonly #config: MemoryWatchConfig;
   readonly #deps: Pick<Platform, "timers" | "network" | "log">;
@@ -35,7 +37,7 @@ export class MemoryWatch {
     return pid === null ? undefined : this.#byPid.get(pid)?.growth;
   }
 
-  /** To be called every `memoryCheckMs`. */
+  /** Call this every `memoryCheckMs`. */
   async check(components: readonly Pick<ComponentStatus, "name" | "kind" | "pid">[]): Promise<void> {
     const running = components.flatMap(({ name, kind, pid }) => {
       if (pid === null) return [];
@@ -55,7 +57,7 @@ export class MemoryWatch {
     await this.#publish(components);
   }
 
-  /** The size of the store, with its history; null if no member responds. */
+  /** Returns the store's size including history, or null if no member responds. */
   async #dataBytes(): Promise<number | null> {
     const client = this.#deps.network.http.client({ http2: false, direct: true });
     using deadline = abortAfter(this.#deps.timers, responseMs);
@@ -75,7 +77,7 @@ export class MemoryWatch {
     }
   }
 
-  /** The supervisor serves no metrics, so it leaves these in a file for the balancer's. */
+  /** The supervisor serves no metrics, so it writes these to a file that the balancer exports. */
   async #publish(components: readonly Pick<ComponentStatus, "name" | "pid">[]): Promise<void> {
     const text = JSON.stringify(Object.fromEntries(components.map(({ name, pid }) => {
       const { bytes = 0, explainedBytes = 0 } = this.growthOf(pid) ?? {};
@@ -87,7 +89,7 @@ export class MemoryWatch {
   }
 }
 
-/** Shows what the supervisor of the cluster in that directory has found. */
+/** Exports the supervisor's unexplained-memory file as a gauge. */
 export function showUnexplainedMemory(metrics: Metrics, dataDirectory: string): void {
   const gauge = metrics.gauge(
     "sauropod_component_unexplained_memory_bytes",

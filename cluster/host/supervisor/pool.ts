@@ -22,14 +22,14 @@ import {
 } from "../../model/mod.ts";
 import type { ComponentStatus } from "./control.ts";
 
-/** A wave starts at the latest this long after the one before it was due, whether or not that one is ready. */
+/** The maximum delay between waves. The next wave starts after it even if the previous one is not ready. */
 const waveMs = 5_000;
 
 /** Where instances run: as processes, inside the all-in-one process, or in the simulator. */
 export interface Host {
   /** Starts an instance and returns its pid. The host passes its reports and its exit on to the pool. */
   spawn(instance: Instance): number;
-  /** Stops running instances gracefully, and resolves when they have gone. */
+  /** Stops instances gracefully and resolves when they have exited. */
   end(instances: readonly Instance[]): Promise<void>;
   /** Called when the set of running processes has changed. */
   onChange?(): void;
@@ -46,14 +46,14 @@ export interface Exit {
   readonly signal?: string | null;
 }
 
-/** The instances of one machine. It carries out the decisions of `model/supervision.ts` on a host. */
+/** Manages one machine's instances by applying the decisions of `model/supervision.ts` to a host. */
 export class InstancePool {
   readonly #host: Host;
   readonly #deps: Pick<Platform, "clock" | "timers" | "log">;
   #byName = new Map<string, InstanceState>();
   #startedAt = 0;
   #areStandbysScheduled = false;
-  /** Until when the deferred standbys are worth waiting for; null until the cluster has been ready without them. */
+  /** The deadline for waiting on deferred standbys. Null until the cluster first becomes ready without them. */
   #standbysExpectedBy: number | null = null;
 
   constructor(host: Host, deps: Pick<Platform, "clock" | "timers" | "log">) {
@@ -62,8 +62,8 @@ export class InstancePool {
   }
 
   /**
-   * Takes over the processes that the previous supervisor reported, and starts the others in waves.
-   * @param defersStandbys they start when the cluster is ready without them
+   * Adopts the previous supervisor's processes, and starts the remaining instances in waves.
+   * @param defersStandbys delays the standbys until the cluster is ready without them
    */
   start(wanted: readonly Instance[], inherited: readonly ComponentStatus[] = [], defersStandbys = false): void {
     this.#startedAt = this.#deps.clock.monotonic();
@@ -104,7 +104,7 @@ export class InstancePool {
     this.#host.onChange?.();
   }
 
-  /** Leaves the processes running for another pool, and starts nothing any more. */
+  /** Stops restarting instances, but leaves their processes running for another pool to adopt. */
   abandon(): void {
     for (const state of this.#all()) state.isStopping = true;
   }
@@ -156,7 +156,7 @@ export class InstancePool {
     return state;
   }
 
-  /** @param wave the index of the last wave to start; by default the one that is due */
+  /** @param wave the index of the last wave to start, by default the first one that is not ready */
   #startWave(wave?: number): void {
     for (const state of dueToStart(this.#all(), wave)) this.#launch(state);
     this.#scheduleStandbys(wave);

@@ -23,11 +23,11 @@ const inheritedPollMs = 100;
 const logBytesMax = 16 * 1024 * 1024;
 
 export interface ProcessHostConfig extends Required<Pick<Host, "onMemberRemoved" | "onEnded">>, MemoryWatchConfig {
-  /** How to start an instance's process. */
+  /** Returns the command that starts an instance's process. */
   readonly command: (instance: Instance) => Command & { readonly env: Record<string, string> };
 }
 
-/** An instance's latest process, and the watchdog of all its processes. */
+/** An instance's current process, and its watchdog, which persists across restarts. */
 interface Supervised {
   readonly process: ProcessId;
   readonly watchdog: Watchdog;
@@ -67,7 +67,7 @@ export class ProcessHost {
     await this.#stateWrite;
   }
 
-  /** The pool's statuses, with what the watchdogs and the memory watch have found. */
+  /** Returns the pool's statuses, merged with the watchdogs' and the memory watch's findings. */
   statuses(): ComponentStatus[] {
     return this.pool.statuses().map((pooled) => {
       const memoryGrowth = this.#memory.growthOf(pooled.pid);
@@ -118,7 +118,7 @@ export class ProcessHost {
     }
   }
 
-  /** Undefined unless the instance runs, and is meant to. */
+  /** Returns the instance's watchdog, or undefined if the instance is not running or is being stopped. */
   #watchdogOf({ name, pid, state }: ComponentStatus): Watchdog | undefined {
     return pid === null || state === "stopped" ? undefined : this.#byName.get(name)?.watchdog;
   }

@@ -22,11 +22,11 @@ export interface SupervisorConfig extends ProcessHostConfig {
   readonly wanted: () => readonly Instance[];
   /** The processes that the previous supervisor started. */
   readonly inherited?: readonly Inherited[];
-  /** Standbys start when the cluster is ready without them. */
+  /** Delays the standbys until the cluster is ready without them. */
   readonly defersStandbys?: boolean;
   /** Cleans up after instances that are no longer wanted. */
   readonly cleanUp?: () => Promise<void>;
-  /** Brings the paths to other clusters' pods up to date. */
+  /** Updates the links to other clusters' pods. */
   readonly relink?: () => Promise<void>;
 }
 
@@ -34,7 +34,7 @@ export interface Supervisor extends Component {
   readonly stopped: Promise<void>;
   /** Starts and stops components to match the spec. */
   reload(): Promise<void>;
-  /** Restarts every component, because something that they read at their start has changed. */
+  /** Restarts every component, for example to load renewed certificates. */
   restart(pace: Pace): Promise<void>;
 }
 

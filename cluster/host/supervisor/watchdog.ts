@@ -1,20 +1,23 @@
 /**
- * Tells a component that hangs or spins from one that is merely waiting for a CPU. Components send heartbeats from their
- * event loop. Wall-clock silence proves nothing on a busy or suspended machine, so the watchdog counts what the main thread
- * did while it was silent: CPU time that it used, and checks at which it could not have run.
+ * Distinguishes a hung or spinning component from one that is waiting for CPU. Components send heartbeats from their
+ * event loop. Elapsed time proves nothing on a busy or suspended machine, so the watchdog measures the main thread's
+ * CPU time and blocked time since the last heartbeat.
  */
 
-/** Between two heartbeats of a component, and between two checks of the supervisor. */
+/** The interval between a component's heartbeats, and between the supervisor's checks. */
 export const heartbeatMs = 2_000;
-/** CPU time in one turn of the event loop after which a component is restarted. */
+/** A component is restarted after using this much CPU time without a heartbeat. */
 export const spinLimitMs = 15_000;
-/** Time blocked or stopped after which a component is restarted. */
+/** A component is restarted after being blocked or stopped for this long. */
 export const hangLimitMs = 20_000;
-/** At this share of a limit the component is shown as unresponsive. */
+/** The fraction of a limit at which a component is reported as unresponsive. */
 const warningShare = 0.2;
-/** Before the first heartbeat a process is compiling its code, which takes long under emulation. */
+/**
+ * The limits' multiplier before the first heartbeat, while the process compiles its code, which is slow under
+ * emulation.
+ */
 const startFactor = 8;
-/** Each restart doubles the limits up to this factor, so that work which really takes that long finishes in the end. */
+/** Each restart doubles the limits up to this factor, so that legitimately long work eventually completes. */
 const maxFactor = 8;
 
 /** The main thread of a process at one moment. */
@@ -36,7 +39,7 @@ const responsive: Health = { kind: "responsive" };
 export class Watchdog {
   #health = responsive;
   #factor = 1;
-  #isHeard = false;
+  #hasHeartbeat = false;
   /** False for a process of a release that sends no heartbeats. */
   #isWatched = false;
   #missed = 0;
@@ -48,19 +51,21 @@ export class Watchdog {
     return this.#health;
   }
 
-  /** @param isInherited it may be of an older release, and is watched from its first heartbeat on */
+  /** @param isInherited if true, watching starts at the first heartbeat, because older releases send none */
   processStarted(isInherited: boolean): void {
     this.#reset();
-    this.#isHeard = false;
+    this.#hasHeartbeat = false;
     this.#isWatched = !isInherited;
   }
 
   heartbeat(): void {
     this.#reset();
-    this.#isHeard = this.#isWatched = true;
+    this.#hasHeartbeat = this.#isWatched = true;
   }
 
-  /** To be called every {@linkcode heartbeatMs}. @param sample called only for a silent process; null: it has ended */
+  /**
+   * Call this every {@linkcode heartbeatMs}. @param sample called after a missed heartbeat, null if the process exited
+   */
   check(sample: () => ThreadSample | null): Health {
     const thread = this.#isWatched && this.#missed++ > 0 ? sample() : null;
     if (thread === null) return this.#health;
@@ -77,7 +82,7 @@ export class Watchdog {
   }
 
   #judge(spunMs: number, state: string): Health {
-    const factor = this.#isHeard ? this.#factor : startFactor;
+    const factor = this.#hasHeartbeat ? this.#factor : startFactor;
     const [spun, blocked] = [spunMs / spinLimitMs / factor, this.#blockedMs / hangLimitMs / factor];
     if (Math.max(spun, blocked) >= warningShare) {
       const reason = spun > blocked
@@ -85,7 +90,7 @@ export class Watchdog {
         : `${state === "T" ? "stopped by a signal" : "blocked"} for ${seconds(this.#blockedMs)} s`;
       return { kind: Math.max(spun, blocked) >= 1 ? "stuck" : "unresponsive", reason };
     }
-    // A new process would wait for the same disk, and this one cannot be killed while it does.
+    // Disk waits never cause a restart: the process cannot be killed in that state, and a new one would block too.
     if (this.#diskMs < hangLimitMs * warningShare) return responsive;
     return { kind: "unresponsive", reason: `waiting for a disk for ${seconds(this.#diskMs)} s` };
   }

@@ -1,4 +1,4 @@
-/** Whether the cluster of a backup can run on this machine, and with which spec. Nothing here changes anything. */
+/** Checks that a backup can run on this machine and adapts its spec, without changing anything on disk. */
 import { omitUndefined } from "../../../base/objects.ts";
 import { chooseRuntime } from "../../host/runtime/mod.ts";
 import { storeIdOf } from "../../host/store_client/mod.ts";
@@ -29,9 +29,9 @@ import { backupDirectory, scheduledBackups } from "../control/mod.ts";
 
 export interface Destination {
   readonly name: string;
-  /** The cluster that is replaced. */
+  /** The existing cluster that the restore replaces, if any. */
   readonly present: ClusterSpec | null;
-  /** The address for other machines, in the place of the backup's. */
+  /** Overrides the backup's listen address for other machines. */
   readonly listen: string | undefined;
   readonly tell: (line: string) => void;
 }
@@ -44,7 +44,7 @@ export async function adaptSpec(saved: ClusterSpec, destination: Destination): P
   const spec = omitUndefined({
     ...isolated,
     name,
-    // A member of the former store, should one still run somewhere, is refused.
+    // A new store ID locks out any member of the old store that is still running.
     storeId: crypto.randomUUID(),
     listen,
     // The restore decides this machine's address, and removes all other machines.
@@ -53,28 +53,28 @@ export async function adaptSpec(saved: ClusterSpec, destination: Destination): P
     ...await survivingSettings(saved, destination),
   });
   await requireFreeAddresses(spec, present);
-  // A store that is restored here replaces the one of all machines, which must not be a working one.
+  // The restored store replaces every machine's, so the other machines must be stopped.
   for (const each of [present, listen === undefined ? null : saved]) {
     if (each !== null) await requireOthersStopped(each, toolPlatform(), present?.listen);
   }
   return asOnlyMachine(spec, storeIdOf(saved));
 }
 
-/** The one list of the settings that a restore does not simply take from the backup (docs/backup-and-upgrade.md). */
+/** Returns the settings that a restore does not copy unchanged from the backup (docs/backup-and-upgrade.md). */
 async function survivingSettings(saved: ClusterSpec, { name, present, tell }: Destination) {
   const isSameCluster = present?.clusterId === saved.clusterId;
   return {
-    // The context's name follows from it, and `kind delete cluster` must not come to own another's cluster.
+    // This determines the context's name, and `kind delete cluster` must not gain control of an unrelated cluster.
     kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
     // A copy of a hub must not manage the original's members.
     federation: isSameCluster ? present.federation : name === saved.name ? await resumedRole(saved, tell) : undefined,
-    // Kubeconfigs that were handed out stay valid.
+    // Keep the port, so that existing kubeconfigs stay valid.
     port: isSameCluster ? present.port : saved.port,
     backupSchedule: present !== null ? present.backupSchedule : await resumedSchedule({ ...saved, name }, tell),
   };
 }
 
-/** The schedule may have been changed since the backup, and its older `keep` must not remove what a later one kept. */
+/** Restores the backup schedule, raising `keep` so that an outdated value does not prune existing backups. */
 async function resumedSchedule(spec: ClusterSpec, tell: Destination["tell"]): Promise<ClusterSpec["backupSchedule"]> {
   const { length } = await scheduledBackups(spec);
   if (!spec.backupSchedule) {
@@ -101,7 +101,7 @@ function listenAddressFor(saved: ClusterSpec, { listen, present, tell }: Destina
   return kept;
 }
 
-/** A copy of a cluster must not take the address from the original. */
+/** Keeps the virtual IP only if it is usable, because a copy must not take it from the original cluster. */
 async function virtualIpFor(
   spec: ClusterSpec,
   listen: string | undefined,
@@ -119,7 +119,7 @@ async function virtualIpFor(
   return undefined;
 }
 
-/** As after `recover`: the cluster's other control-plane machines no longer belong to it. */
+/** Removes the other control-plane machines from the roster, as `recover` does. */
 function asOnlyMachine(spec: ClusterSpec, formerStoreId: string): ClusterSpec {
   const { roster, machineId = "", listen = "127.0.0.1", port } = spec;
   if (roster === undefined) return spec;
@@ -129,7 +129,7 @@ function asOnlyMachine(spec: ClusterSpec, formerStoreId: string): ClusterSpec {
   return { ...kept, formerStoreIds, roster: recoveredRoster(moved, machineId, Date.now()) };
 }
 
-/** Root may restore an ordinary user's backup, and the other way round. */
+/** Re-detects the isolation settings, because root may restore a rootless backup and vice versa. */
 async function isolationFor(saved: ClusterSpec) {
   if (!hasPodNetwork(saved)) return {};
   const { obstacles, isRootless, hasNftables } = await chooseRuntime(saved.runtime);
@@ -144,7 +144,9 @@ async function isolationFor(saved: ClusterSpec) {
   return { enclosed: isRootless || undefined, proxyMode: hasNftables ? saved.proxyMode : undefined };
 }
 
-/** Objects and certificates hold the cluster's addresses, so it cannot take others. */
+/**
+ * Checks that the backup's address ranges are free. They cannot change, because objects and certificates contain them.
+ */
 async function requireFreeAddresses(spec: ClusterSpec, present: ClusterSpec | null): Promise<void> {
   const taken = (range: string, user: string, hint: string) =>
     failedError(`The backup's cluster has the addresses ${range}, which ${user} uses`, { hint });
@@ -160,14 +162,14 @@ async function requireFreeAddresses(spec: ClusterSpec, present: ClusterSpec | nu
   if (!hasPodNetwork(spec) || isRootless(spec)) return;
   const rangesOf = (each: ClusterSpec) => [clusterCidr(each), serviceCidr(each)];
   const own = present === null || !hasPodNetwork(present) ? [] : rangesOf(present);
-  // A broader route, such as a VPN's, yields to the cluster's.
+  // A broader route, such as a VPN's, is no conflict, because the cluster's more specific route wins.
   const routed = (await readRoutedCidrs())
     .filter((route) => Number(route.split("/")[1]) >= 16 && !own.some((range) => overlap(range, route)));
   const range = rangesOf(spec).find((each) => routed.some((route) => overlap(route, each)));
   if (range !== undefined) throw taken(range, "this machine", "ip route show table all says for what");
 }
 
-/** `federation down` deletes members, so a cluster must not become one of a later federation that has the same name. */
+/** Keeps a member's role only if its hub still lists it, because `federation down` deletes members. */
 async function resumedRole({ federation }: ClusterSpec, tell: Destination["tell"]): Promise<ClusterSpec["federation"]> {
   if (federation?.role !== "member") return federation;
   const hub = (await readSpec(federation.hub).catch(() => null))?.federation;

@@ -1,4 +1,4 @@
-/** Writing and reading the file as a whole: its first entries, and the digest at its end. */
+/** Reads and writes a backup archive's framing: the leading entries and the trailing digest. */
 import { createHash } from "node:crypto";
 import { record } from "../../../api/json_value.ts";
 import { concatBytes, equalBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
@@ -22,7 +22,7 @@ export const chunkBytes = 1024 * 1024;
 /** The digest's header and block, and the end of the archive. */
 const trailerBytes = 2 * blockBytes + tarEnd.length;
 
-/** The bytes from `start` up to `end`. Each chunk is overwritten by the next. */
+/** Yields the file's bytes from `start` to `end`. The chunk buffer is reused. */
 export function* chunksOf(path: string, start = 0, end = Infinity): Generator<Uint8Array> {
   using file = Deno.openSync(path);
   const buffer = new Uint8Array(chunkBytes);
@@ -66,7 +66,7 @@ function trailerFor(digest: string): Uint8Array {
   return concatBytes([wholeEntry(entryNames.digest, `${digest}\n`), tarEnd]);
 }
 
-/** Ends the archive, and makes it durable. */
+/** Appends the digest and the tar trailer, and syncs the file. */
 export function seal(path: string): void {
   const hash = createHash("sha256");
   for (const chunk of chunksOf(path)) hash.update(chunk);
@@ -75,7 +75,7 @@ export function seal(path: string): void {
   file.syncSync();
 }
 
-/** Whether the file begins as backups of every format do. */
+/** Returns whether the file starts with the manifest entry, as every backup format does. */
 export function looksLikeBackup(path: string): boolean {
   const [head = new Uint8Array()] = chunksOf(path, 0, entryNames.manifest.length + 1);
   return fromUtf8(head) === `${entryNames.manifest}\0`;
@@ -112,7 +112,7 @@ export interface Backup {
   readonly spec: ClusterSpec;
 }
 
-/** Checks every byte and every name of a backup, and writes nothing. @throws CliError */
+/** Verifies a backup's checksum and entry names without writing anything. @throws CliError */
 export function verifyBackup(path: string): Backup {
   if (!Deno.statSync(path).isFile || !looksLikeBackup(path)) {
     throw unreadable(path, "it is not a backup of a cluster", "for a snapshot of the store, use snapshot restore");
@@ -129,7 +129,7 @@ export function verifyBackup(path: string): Backup {
     },
     data: (_offset, bytes) => void documents.get(current)?.push(bytes.slice()),
     end() {
-      // Before the next entry, which a later format may name and order differently.
+      // Check the version first, because a newer format may name and order the other entries differently.
       if (current === entryNames.manifest) requireKnownFormat(path, fieldsOf(textOf(current)));
     },
   });
@@ -149,7 +149,7 @@ function requireKnownFormat(path: string, manifest: unknown): void {
   throw unreadable(path, `its format is ${format}, and this version reads ${formatVersion}`, "install a newer version");
 }
 
-/** These fields become parts of paths. */
+/** Validates the spec fields that are used in file paths. */
 function hasSafeNames({ clusterId, workerNames = [], workerNumbers = [], ports = [], ...spec }: ClusterSpec): boolean {
   if (![workerNames, workerNumbers, ports].every(Array.isArray)) return false;
   const addresses = ports.flatMap((each) => [record(each).listenAddress, record(each).hostPort]);

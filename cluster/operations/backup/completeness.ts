@@ -1,4 +1,4 @@
-/** Checks that a save or a restore has all that the cluster needs, so that neither succeeds with data that cannot be used. */
+/** Checks that a backup or restore includes everything the cluster needs, so that unusable data is reported. */
 import { transformerOf } from "../../../apiserver/mod.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { loadCiphers } from "../../../platform/deno/mod.ts";

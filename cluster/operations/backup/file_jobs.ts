@@ -1,4 +1,4 @@
-/** The steps that touch files of pods. A rootless cluster's can be read and given their owners only in a user namespace. */
+/** Runs the backup steps that access pods' files. For a rootless cluster they need a user namespace. */
 import { errorMessage } from "../../../base/errors.ts";
 import { loadArchives } from "../../../platform/deno/mod.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
@@ -17,7 +17,7 @@ export interface FileJob {
   readonly file: string;
 }
 
-/** @returns the fingerprint of the directory; after `unpack`, a sentence about what was left out, or null */
+/** @returns the directory's fingerprint or, for `unpack`, a warning about skipped files or null */
 export async function runFileJob(spec: ClusterSpec, job: FileJob): Promise<string | null> {
   // A scheduled backup runs in the cluster's own user namespace.
   if (!isRootless(spec) || Deno.uid() === 0) return await runHere(job);
@@ -28,7 +28,7 @@ export async function runFileJob(spec: ClusterSpec, job: FileJob): Promise<strin
   return JSON.parse(fromUtf8(stdout));
 }
 
-/** The process that {@linkcode runFileJob} starts. @returns its exit code */
+/** The main function of the subprocess that {@linkcode runFileJob} starts. @returns the exit code */
 export async function fileJobMain(job: FileJob): Promise<number> {
   try {
     console.log(JSON.stringify(await runHere(job)));

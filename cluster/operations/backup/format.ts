@@ -17,16 +17,16 @@ export const entryNames = {
 
 /** The size limit of the manifest and the spec, which are read into memory. */
 export const maxDocumentBytes = 4 * 1024 * 1024;
-/** The kernel takes paths of 4,096 bytes, the cluster's directory included. */
+/** Leaves room for the cluster's directory within the kernel's 4,096-byte path limit. */
 export const maxPathBytes = 3_000;
 
 export interface Manifest {
   readonly format: number;
-  /** RFC 3339 */
+  /** An RFC 3339 timestamp. */
   readonly savedAt: string;
-  /** The cluster's directory, which the paths of its PersistentVolumes begin with. */
+  /** The cluster's original directory, which is the prefix of its PersistentVolumes' paths. */
   readonly directory: string;
-  /** The images that workloads refer to and that the machine had. */
+  /** The images that workloads reference and that were present on the machine. */
   readonly images: readonly { readonly name: string; readonly id: string }[];
   readonly withImages: boolean;
 }
@@ -43,16 +43,13 @@ export function isManifest(value: unknown): value is Manifest {
  * files.
  */
 const podFiles = /^(volumes\/[^./][^/]*|data\/kubelet-[^/]+\/root)\/./s;
-/**
- * The trees that the cluster's own processes open. They must not lead elsewhere, so only regular files and directories
- * are allowed.
- */
+/** The trees that the cluster's own processes open. They may not contain symlinks or special files. */
 const ownTrees = /^(pki|config|volumes|data\/registry[^/]*|data\/kubelet-[^/]+\/(manifests|seccomp|root))(\/|$)/;
 const ownEntries = /^(configuration\.json|data|data\/kubelet-[^/]+)$/;
-/** Copies of volumes that were under way. */
+/** Matches unfinished copies of volumes. */
 const drafts = /^volumes\/\.drafts(\/|$)/;
 
-/** Returns who writes a path in the cluster's directory, or null if backups leave it out. */
+/** Returns whether pods or the cluster own a path in the cluster's directory, or null if backups exclude it. */
 export function ownerOf(path: string): "pods" | "cluster" | null {
   if (podFiles.test(path)) return "pods";
   return ownEntries.test(path) || (ownTrees.test(path) && !drafts.test(path)) ? "cluster" : null;

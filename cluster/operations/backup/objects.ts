@@ -30,7 +30,7 @@ function resourceOf({ key }: KeyValue): string {
   return fromUtf8(key).split("/")[2] ?? "";
 }
 
-/** Null: it is encrypted. */
+/** Parses a stored object. Returns null if it is encrypted. */
 function objectOf({ value }: KeyValue): unknown {
   return value[0] === "{".charCodeAt(0) ? parseJsonBytes(value).value : null;
 }
@@ -57,7 +57,7 @@ export async function boundLocalVolumes(disk: Disk, snapshot: string, machine: s
   const handles: string[] = [];
   await readBackup(disk, snapshot, (block) => {
     for (const kv of block.kind === "pairs" ? block.pairs : []) {
-      // The apiserver has validated what it stored.
+      // The cast is safe, because the apiserver validated the object.
       const volume = resourceOf(kv) === "persistentvolumes" ? objectOf(kv) as PersistentVolume | null : null;
       if (volume?.status?.phase !== "Bound" || (volume.metadata?.annotations?.[diskLabel] ?? "") !== machine) continue;
       const handle = localVolumeHandle(volume);
@@ -73,17 +73,17 @@ interface JoinedNode {
 }
 
 export interface RewriteTarget {
-  /** The directory of the cluster that was saved; null: the file does not say. */
+  /** The saved cluster's directory, or null if the file does not record it. */
   readonly savedDirectory: string | null;
   /** The directory of the restored cluster. */
   readonly directory: string;
   /** Whether a node's kubelet starts with the restored cluster. */
   readonly isLocalNode: (node: string) => boolean;
-  /** Set if the backup is of a machine that had joined, and other machines can reach this one. */
+  /** Set if the backup came from a joined machine and this machine is reachable by others. */
   readonly joined: JoinedNode | null;
 }
 
-/** The end of a path that leads into a provisioned volume of any cluster. */
+/** Matches the tail of a path inside any cluster's provisioned volume. */
 const provisionedPath = /\/volumes\/(pvc-[0-9a-f-]{36}(?:\/.*)?)$/;
 
 /** Adapts stored objects to the restored cluster, and collects what the restore has to wait for or report. */
@@ -102,14 +102,16 @@ export class ObjectRewriter {
 
   rewrite(kv: KeyValue): Uint8Array {
     const [resource, { joined }] = [resourceOf(kv), this.#target];
-    // The apiserver has validated what it stored.
-    if (resource === "pods") return this.#notReady(objectOf(kv) as Pod | null) ?? kv.value;
-    if (resource === "persistentvolumes") return this.#moved(objectOf(kv) as PersistentVolume | null) ?? kv.value;
+    // The casts are safe, because the apiserver validated the objects.
+    if (resource === "pods") return this.#markNotReady(objectOf(kv) as Pod | null) ?? kv.value;
+    if (resource === "persistentvolumes") {
+      return this.#relocateVolume(objectOf(kv) as PersistentVolume | null) ?? kv.value;
+    }
     return joined !== null && ["minions", "nodes"].includes(resource) ? readdressed(kv, joined) : kv.value;
   }
 
-  /** No container runs yet: `kubectl wait` and Services must not take the old status for a new one. */
-  #notReady(pod: Pod | null): Uint8Array | null {
+  /** Marks a local pod as not Ready, so that `kubectl wait` and Services do not trust its stale status. */
+  #markNotReady(pod: Pod | null): Uint8Array | null {
     if (pod === null || !isReady(pod) || !this.#target.isLocalNode(pod.spec?.nodeName ?? "")) return null;
     if (pod.metadata?.deletionTimestamp === undefined) this.readyPods.add(pod.metadata?.uid ?? "");
     const conditions = pod.status?.conditions?.map((each) =>
@@ -120,10 +122,10 @@ export class ObjectRewriter {
   }
 
   /**
-   * Kubelets find a provisioned volume by its handle, so its path only informs people. A PersistentVolume that a user has
-   * written for a directory in `volumes/` is mounted by its path.
+   * Rewrites a PersistentVolume's path to the new cluster directory. The path is informational for provisioned volumes,
+   * which are found by handle, but user-defined volumes under `volumes/` are mounted by it.
    */
-  #moved(volume: PersistentVolume | null): Uint8Array | null {
+  #relocateVolume(volume: PersistentVolume | null): Uint8Array | null {
     if (volume === null) return null;
     const handle = localVolumeHandle(volume);
     const machine = volume.metadata?.annotations?.[diskLabel] ?? "";
@@ -145,9 +147,9 @@ export class ObjectRewriter {
   }
 }
 
-/** Other machines route the node's pods to the address in its annotation. */
+/** Updates the Node's address annotation, which other machines use to route to its pods. */
 function readdressed(kv: KeyValue, { node: name, address }: JoinedNode): Uint8Array {
-  const node = objectOf(kv) as Node | null; // validated by the apiserver
+  const node = objectOf(kv) as Node | null; // The apiserver validated it.
   if (node?.metadata?.name !== name) return kv.value;
   const annotations = { ...node.metadata.annotations, [machineAnnotation]: address };
   return encodeJson({ ...node, metadata: { ...node.metadata, annotations } });

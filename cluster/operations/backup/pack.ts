@@ -7,14 +7,14 @@ import { chunkBytes } from "./archive.ts";
 import { maxPathBytes, ownerOf } from "./format.ts";
 
 export interface FoundFile {
-  /** Open until the next file is asked for. */
+  /** Valid only until the iterator advances. */
   readonly parent: FileTree;
   readonly name: string;
   readonly path: string;
   readonly info: TreeEntry;
 }
 
-/** Parents come first. It descends by open directories, so a pod that swaps one for a link leads it nowhere else. */
+/** Walks a tree, parents first. It uses open directory handles, so a pod cannot redirect it with a symlink swap. */
 export function* walk(parent: FileTree, isWanted: (path: string) => boolean, prefix = ""): Generator<FoundFile> {
   for (const name of parent.list("")) {
     const path = prefix + name;
@@ -34,7 +34,7 @@ export function* walk(parent: FileTree, isWanted: (path: string) => boolean, pre
   }
 }
 
-/** The first `info.sizeBytes` of a file, or fewer if it has shrunk. */
+/** Yields the first `info.sizeBytes` bytes of a file, or fewer if it has shrunk. */
 export function* contentOf({ parent, name, info }: FoundFile): Generator<Uint8Array> {
   for (let at = 0; at < info.sizeBytes; at += chunkBytes) {
     yield parent.read(name, at, Math.min(chunkBytes, info.sizeBytes - at));
@@ -44,8 +44,8 @@ export function* contentOf({ parent, name, info }: FoundFile): Generator<Uint8Ar
 const isSaved = (path: string) => ownerOf(path) !== null;
 
 /**
- * A digest of all saved files. Two passes with one digest have read the same files, so these are of the moment between
- * them. Content counts too, because a write through mmap changes no time. Null: a file went while it was read.
+ * Hashes all saved files. Equal digests from two passes mean that nothing changed in between. Content is included,
+ * because mmap writes do not update mtime. Returns null if a file was deleted during the pass.
  */
 export function fingerprint(tree: FileTree): string | null {
   return pack(tree, () => {});
@@ -59,7 +59,7 @@ export function pack(tree: FileTree, output: (bytes: Uint8Array) => void): strin
     for (const found of walk(tree, isSaved)) {
       const { parent, name, path, info, info: { kind } } = found;
       if (kind === "socket") continue;
-      // A directory's time also changes with entries that are not saved.
+      // Ignore a directory's mtime, which also changes for entries that are not saved.
       hash.update(JSON.stringify([path, kind === "directory" ? info.inode : info]));
       const isOfPods = ownerOf(path) === "pods";
       if (!isOfPods && kind !== "file" && kind !== "directory") {
@@ -71,7 +71,7 @@ export function pack(tree: FileTree, output: (bytes: Uint8Array) => void): strin
         output(encodeEntry(plainEntry({ path, kind: "name", link: first })));
         continue;
       }
-      // As in a user namespace, so that root and any other user can restore it.
+      // Record the owner as root, as a user namespace would show it, so that any user can restore the file.
       const owner = tree.privileged ? {} : { uid: 0, gid: 0 };
       const link = kind === "link" ? parent.readLink(name) : "";
       output(encodeEntry({ ...info, ...owner, path, kind, link, extended: attributesOf(found) }));
@@ -86,7 +86,7 @@ export function pack(tree: FileTree, output: (bytes: Uint8Array) => void): strin
   });
 }
 
-/** SELinux labels are the host's. */
+/** Returns the extended attributes, except SELinux labels, which are specific to the host. */
 function attributesOf({ parent, name }: FoundFile): Map<string, Uint8Array> {
   return new Map([...parent.readExtended(name)].filter(([key]) => key !== "security.selinux"));
 }
