@@ -6,7 +6,7 @@ import { formatMicroTime, formatTime } from "./time.ts";
 import type { Json } from "./json_value.ts";
 import { isUnion, jsonSchemaProps, zeroCounts } from "./go_shape.ts";
 
-/** For tests: objects of any kind, drawn from its schema, each in the form in which Go would write it as JSON. */
+/** Generates random objects from a kind's schema for tests, in the form that Go would serialize. */
 
 const maxDepth = 7;
 const words = ["a", "web", "x/y", "ünï", "日本", "🦎", "", 'q"uo\\te', "line\nbreak", "z".repeat(130)];
@@ -17,10 +17,10 @@ export function sampleObject(info: ResourceInfo, random: Prng): Json {
 
 function sampleFields(schema: TypeSchema, random: Prng, depth: number): Json {
   const object: Json = {};
-  // Deep down few fields are drawn, so that recursive schemas come to an end.
+  // Pick fewer fields at greater depth, so that recursive schemas terminate.
   const density = depth < 2 ? 2 : depth + 1;
   for (const { name, type, required, pb } of schema.fields.values()) {
-    // The type of an object is on the wire once, around the whole.
+    // Protobuf encodes kind and apiVersion only once, in the outer envelope.
     if (pb === undefined && (name === "kind" || name === "apiVersion")) continue;
     if (!required && random.int(density) > 0) continue;
     const value = isUnion(schema.name, name) ? sampleUnion(name, random, depth) : sampleValue(type, random, depth);
@@ -32,7 +32,7 @@ function sampleFields(schema: TypeSchema, random: Prng, depth: number): Json {
   return object;
 }
 
-/** Undefined: nothing, where Go would leave the field out. */
+/** Returns a random value, or undefined where Go would omit the field. */
 function sampleValue(type: FieldType, random: Prng, depth: number): unknown {
   switch (type.kind) {
     case "string":

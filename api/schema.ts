@@ -32,7 +32,7 @@ export interface FieldSchema {
   /** The protobuf field number, where the type has a protobuf form. */
   readonly pb?: number;
   readonly listType?: "atomic" | "set" | "map";
-  /** For `listType` map: the fields that name an item. */
+  /** For `listType` map: the key fields that identify an item. */
   readonly listKeys?: readonly string[];
   readonly mapType?: "atomic" | "granular";
   /** Strategic merge: `merge`, `replace`, `retainKeys`. */
@@ -49,12 +49,12 @@ export interface GroupVersionKind {
 export interface TypeSchema {
   /** E.g. `io.k8s.api.core.v1.Pod`. */
   readonly name: string;
-  /** True for types without declared fields: any JSON value goes. */
+  /** True for types without declared fields, which accept any JSON value. */
   readonly opaque: boolean;
   readonly gvks: readonly GroupVersionKind[];
   /** The class in the types package that the type was read from. */
   readonly className: string | undefined;
-  /** True where server-side apply takes a value as a whole. */
+  /** Whether server-side apply treats the value as atomic. */
   readonly atomic: boolean;
   readonly fields: ReadonlyMap<string, FieldSchema>;
 }
@@ -73,17 +73,17 @@ const scalarKinds: ReadonlySet<string> = new Set<ScalarKind>([
   "any",
 ]);
 
-/** Parsed on first use. A memo of a pure function of generated constants: it never changes an answer. */
-const parsed = new Map<string, TypeSchema>();
+/** Caches schemas, which are parsed from the generated table on first use. */
+const schemaCache = new Map<string, TypeSchema>();
 
 /** The schema of a full type name; undefined when there is no such type. */
 export function findSchema(type: string): TypeSchema | undefined {
-  const known = parsed.get(type);
+  const known = schemaCache.get(type);
   if (known !== undefined) return known;
   const text = Object.hasOwn(schemaTable, type) ? schemaTable[type] : undefined;
   if (text === undefined) return undefined;
   const schema = parseSchema(type, text);
-  parsed.set(type, schema);
+  schemaCache.set(type, schema);
   return schema;
 }
 
@@ -100,8 +100,8 @@ export function typeNames(): string[] {
 }
 
 /**
- * The type behind a path of field names, through lists and maps: `typeAt(pod, "spec", "containers")` is Container.
- * Undefined where the path leaves the schema.
+ * Returns the type at a field path, looking through lists and maps: `typeAt(pod, "spec", "containers")` is Container.
+ * Returns undefined if the path is not in the schema.
  */
 export function typeAt(type: string, ...path: readonly string[]): TypeSchema | undefined {
   let schema = findSchema(type);
@@ -122,9 +122,9 @@ export function elementType(type: FieldType): FieldType {
 }
 
 /**
- * The table's format: line 1 the group/version/kind entries, `class=NAME` and `map=atomic`, separated by blanks; then a line a field,
- * `name[!] TYPE attribute=value...`, where `!` marks a required one and TYPE is a scalar, `[]TYPE`, `map:TYPE` or `@`
- * and a full type name without `io.k8s.`. The whole text `any` marks an opaque type.
+ * Parses a table entry. Line 1 has space-separated group/version/kind entries, `class=NAME` and `map=atomic`. Each
+ * further line is a field, `name[!] TYPE attribute=value...`, where `!` means required and TYPE is a scalar, `[]TYPE`,
+ * `map:TYPE`, or `@` and a full type name without `io.k8s.`. The entry `any` is an opaque type.
  */
 function parseSchema(name: string, text: string): TypeSchema {
   if (text === "any") return { name, opaque: true, gvks: [], className: undefined, atomic: false, fields: new Map() };

@@ -5,7 +5,7 @@ import type { KubeObject } from "./meta.ts";
 const managedBy = "ipaddress.kubernetes.io/managed-by";
 const allocator = "ipallocator.k8s.io";
 
-/** The cluster addresses that a Service holds. */
+/** Returns the cluster IPs allocated to a Service. */
 export function addressesOf(service: KubeObject | null): string[] {
   const spec = record(dig(service, "spec"));
   if (spec["type"] === "ExternalName") return [];
@@ -14,7 +14,7 @@ export function addressesOf(service: KubeObject | null): string[] {
   return list.filter((it) => it !== "" && it !== "None");
 }
 
-/** The IPAddress that is kept for each of them (KEP-1880). */
+/** Builds the IPAddress object that records a cluster IP's allocation (KEP-1880). */
 export function addressRecord(address: string, service: Readonly<KubeObject>): IPAddress {
   const { name = "", namespace = "" } = service.metadata ?? {};
   return {
@@ -25,7 +25,7 @@ export function addressRecord(address: string, service: Readonly<KubeObject>): I
   };
 }
 
-/** Others may keep IPAddresses for things of their own. */
+/** Returns whether the IPAddress belongs to the Service IP allocator. Other controllers may create their own. */
 export function isAddressRecord({ metadata }: Readonly<IPAddress>): boolean {
   return metadata?.labels?.[managedBy] === allocator;
 }

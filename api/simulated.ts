@@ -1,2 +1,2 @@
-/** A label of nodes whose pods are only simulated. Whatever has to run for real keeps away from them. */
+/** Labels nodes that only simulate pods. Workloads that must really run avoid these nodes. */
 export const hollowNodeLabel = "sauropod.dev/hollow";

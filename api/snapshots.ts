@@ -6,7 +6,7 @@ import { defineResource, type ResourceInfo } from "./resources.ts";
 export const snapshotGroup = "snapshot.storage.k8s.io";
 export const defaultSnapshotClassMark = "snapshot.storage.kubernetes.io/is-default-class";
 
-/** `type` is the one that a definition gives its kind. */
+/** Defines a snapshot resource, with the `type` that its CRD would produce. */
 function define(kind: string, plural: string, more: Parameters<typeof defineResource>[4]): ResourceInfo {
   return { ...defineResource(snapshotGroup, "v1", kind, plural, more), type: `io.k8s.storage.snapshot.v1.${kind}` };
 }

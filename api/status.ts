@@ -1,7 +1,7 @@
 import { aggregateText, type FieldError } from "./field_errors.ts";
 import { quote } from "./go_text.ts";
 
-/** The closed set of failures at the wire, each with its one HTTP code. */
+/** The HTTP status code for each failure reason. */
 export const statusCodes = {
   BadRequest: 400,
   Unauthorized: 401,
@@ -52,7 +52,7 @@ export interface Status {
   code?: number;
 }
 
-/** `group` "" and plural `resource`, as in {@linkcode ResourceInfo}. */
+/** A group ("" for core) and a plural resource name, as in {@linkcode ResourceInfo}. */
 export interface GroupResource {
   readonly group: string;
   readonly resource: string;
@@ -94,13 +94,11 @@ export class ApiError extends Error {
     return this.status.details?.retryAfterSeconds;
   }
 
-  /** Whether a cause of this reason is named. */
   hasCause(reason: string): boolean {
     return this.status.details?.causes?.some((cause) => cause.reason === reason) ?? false;
   }
 }
 
-/** A failure's Status. */
 export function failure(reason: StatusReason, message: string, details?: StatusDetails): Status {
   const status: Status = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, reason };
   if (details !== undefined) status.details = details;
@@ -127,7 +125,7 @@ function detailsOf(group: string, kind: string, name: string, more: StatusDetail
   return Object.assign(details, more);
 }
 
-/** `pods` or `deployments.apps`. */
+/** Formats a resource as `pods` or `deployments.apps`. */
 export function resourceText(of: GroupResource): string {
   return of.group === "" ? of.resource : `${of.resource}.${of.group}`;
 }
@@ -136,24 +134,24 @@ function kindText(of: GroupKind): string {
   return of.group === "" ? of.kind : `${of.kind}.${of.group}`;
 }
 
-/** 404. */
+/** Builds a 404 error for a missing object. */
 export function notFound(of: GroupResource, name: string): ApiError {
   const message = `${resourceText(of)} ${quote(name)} not found`;
   return new ApiError(failure("NotFound", message, detailsOf(of.group, of.resource, name)));
 }
 
-/** 404 for a path that names no resource. */
+/** Builds a 404 error for an unknown path. */
 export function pathNotFound(): ApiError {
   return new ApiError(failure("NotFound", "the server could not find the requested resource", {}));
 }
 
-/** 409. */
+/** Builds a 409 error for a name that is taken. */
 export function alreadyExists(of: GroupResource, name: string): ApiError {
   const message = `${resourceText(of)} ${quote(name)} already exists`;
   return new ApiError(failure("AlreadyExists", message, detailsOf(of.group, of.resource, name)));
 }
 
-/** 409 after all attempts to generate a name met existing objects. */
+/** Builds a 409 error for when every generated name was already taken. */
 export function generateNameConflict(of: GroupResource, name: string, retryAfterSeconds: number): ApiError {
   const message = `${resourceText(of)} ${quote(name)} already exists, ` +
     "the server was not able to generate a unique name for the object";
@@ -162,29 +160,29 @@ export function generateNameConflict(of: GroupResource, name: string, retryAfter
   );
 }
 
-/** Why an update with an old resourceVersion is refused. */
+/** The message for an update with a stale resourceVersion. */
 export const staleObjectText =
   "the object has been modified; please apply your changes to the latest version and try again";
 
-/** 409. @param why the rest of the sentence; by default that the resourceVersion is old */
+/** Builds a 409 error. @param why the end of the message; by default, that the resourceVersion is stale */
 export function conflict(of: GroupResource, name: string, why: string = staleObjectText): ApiError {
   const message = `Operation cannot be fulfilled on ${resourceText(of)} ${quote(name)}: ${why}`;
   return new ApiError(failure("Conflict", message, detailsOf(of.group, of.resource, name)));
 }
 
-/** 409 for an apply that would change what others own. @param causes one for every field */
+/** Builds a 409 error for a server-side apply conflict. @param causes one per conflicting field */
 export function applyConflict(message: string, causes: readonly StatusCause[]): ApiError {
   return new ApiError(failure("Conflict", message, { causes: [...causes] }));
 }
 
-/** 500 without a reason: what upstream makes of an error that it has no Status for. */
+/** Builds a 500 error without a reason, which upstream returns for errors that have no Status. */
 export function plainFailure(message: string): ApiError {
   return new ApiError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, code: 500 });
 }
 
-/** 422. `causes` keep their order; the message joins them as upstream does. */
+/** Builds a 422 error. `causes` keep their order, and the message joins them as upstream does. */
 export function invalid(kind: GroupKind, name: string, causes: readonly FieldError[]): ApiError {
-  // Kubernetes validates all Events as the core group's.
+  // Upstream reports validation errors for all Events under the core group.
   const of = kind.group === "events.k8s.io" ? { ...kind, group: "" } : kind;
   const head = `${kindText(of)} ${quote(name)} is invalid`;
   const message = causes.length === 0 ? head : `${head}: ${aggregateText(causes)}`;
@@ -192,17 +190,17 @@ export function invalid(kind: GroupKind, name: string, causes: readonly FieldErr
   return new ApiError(failure("Invalid", message, detailsOf(of.group, of.kind, name, { causes: list })));
 }
 
-/** 400. */
+/** Builds a 400 error. */
 export function badRequest(message: string): ApiError {
   return new ApiError(failure("BadRequest", message));
 }
 
-/** 401. */
+/** Builds a 401 error. */
 export function unauthorized(message = "Unauthorized"): ApiError {
   return new ApiError(failure("Unauthorized", message));
 }
 
-/** 403. */
+/** Builds a 403 error. */
 export function forbidden(of: GroupResource, name: string, why: string, causes?: StatusCause[]): ApiError {
   const more: StatusDetails = causes === undefined ? {} : { causes };
   let message: string;
@@ -212,61 +210,61 @@ export function forbidden(of: GroupResource, name: string, why: string, causes?:
   return new ApiError(failure("Forbidden", message, detailsOf(of.group, of.resource, name, more)));
 }
 
-/** 405. @param action e.g. `patch` */
+/** Builds a 405 error. @param action e.g. `patch` */
 export function methodNotAllowed(of: GroupResource, action: string): ApiError {
   const message = `${action} is not supported on resources of kind ${quote(resourceText(of))}`;
   return new ApiError(failure("MethodNotAllowed", message, detailsOf(of.group, of.resource, "")));
 }
 
-/** 405 for a path that does not take the method. */
+/** Builds a 405 error for a method that the path does not support. */
 export function methodNotServed(): ApiError {
   return new ApiError(
     failure("MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
   );
 }
 
-/** 406. @param accepted the media types that could be answered */
+/** Builds a 406 error. @param accepted the supported response media types */
 export function notAcceptable(accepted: readonly string[]): ApiError {
   const message = `only the following media types are accepted: ${accepted.join(", ")}`;
   return new ApiError(failure("NotAcceptable", message));
 }
 
-/** 415. @param accepted the media types that could be read */
+/** Builds a 415 error. @param accepted the supported request media types */
 export function unsupportedMediaType(accepted: readonly string[]): ApiError {
   const message = "the body of the request was in an unknown format - accepted media types include: " +
     accepted.join(", ");
   return new ApiError(failure("UnsupportedMediaType", message));
 }
 
-/** 413. */
+/** Builds a 413 error. */
 export function requestEntityTooLarge(message: string): ApiError {
   return new ApiError(failure("RequestEntityTooLarge", `Request entity too large: ${message}`));
 }
 
-/** 410: a compacted resourceVersion. The client must list again. */
+/** Builds a 410 error for a compacted resourceVersion. The client must list again. */
 export function expired(message: string): ApiError {
   return new ApiError(failure("Expired", message));
 }
 
-/** 410 without the promise that listing again helps. */
+/** Builds a 410 error that, unlike {@linkcode expired}, listing again may not fix. */
 export function gone(message: string): ApiError {
   return new ApiError(failure("Gone", message));
 }
 
-/** 429. */
+/** Builds a 429 error. */
 export function tooManyRequests(message: string, retryAfterSeconds: number, causes?: StatusCause[]): ApiError {
   const details: StatusDetails = causes === undefined ? { retryAfterSeconds } : { causes, retryAfterSeconds };
   return new ApiError(failure("TooManyRequests", message, details));
 }
 
-/** 500. `error` goes into the message: pass nothing that a client must not read. */
+/** Builds a 500 error. The client sees the message of `error`, so it must not contain secrets. */
 export function internal(error: unknown): ApiError {
   const text = error instanceof Error ? error.message : String(error);
   const status = failure("InternalError", `Internal error occurred: ${text}`, { causes: [{ message: text }] });
   return new ApiError(status, { cause: error });
 }
 
-/** 500: nothing happened, and trying again may help. @param operation e.g. `create` */
+/** Builds a 500 error for an operation that had no effect and can be retried. @param operation e.g. `create` */
 export function serverTimeout(of: GroupResource, operation: string, retryAfterSeconds: number): ApiError {
   const message = `The ${operation} operation against ${resourceText(of)} could not be completed at this time, ` +
     "please try again.";
@@ -275,13 +273,13 @@ export function serverTimeout(of: GroupResource, operation: string, retryAfterSe
   );
 }
 
-/** 504: the operation may still have happened. */
+/** Builds a 504 error. The operation may still have taken effect. */
 export function timeout(message: string, retryAfterSeconds = 0): ApiError {
   const details: StatusDetails = retryAfterSeconds > 0 ? { retryAfterSeconds } : {};
   return new ApiError(failure("Timeout", `Timeout: ${message}`, details));
 }
 
-/** 504: a read asked for a resourceVersion that this server has not reached in time. */
+/** Builds a 504 error for a read at a resourceVersion that this server did not reach in time. */
 export function resourceVersionTooLarge(requested: string | number, current: string | number): ApiError {
   const text = `Too large resource version: ${requested}, current: ${current}`;
   return new ApiError(failure("Timeout", `Timeout: ${text}`, {
@@ -290,14 +288,14 @@ export function resourceVersionTooLarge(requested: string | number, current: str
   }));
 }
 
-/** 503. */
+/** Builds a 503 error. */
 export function serviceUnavailable(message: string, retryAfterSeconds = 0): ApiError {
   const details: StatusDetails | undefined = retryAfterSeconds > 0 ? { retryAfterSeconds } : undefined;
   return new ApiError(failure("ServiceUnavailable", message, details));
 }
 
 /**
- * The error that an answer's body stands for. A body that is no Status becomes one that keeps `code`.
+ * Converts an error response to an ApiError. If the body is not a Status, one is built from `code`.
  * @param body the parsed body, if it could be parsed
  */
 export function errorFromBody(code: number, body: unknown): ApiError {

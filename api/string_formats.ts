@@ -6,7 +6,7 @@ const uuid = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$
 const channel = String.raw`\s*(?:0|[1-9]\d?|1\d\d|2[0-4]\d|25[0-5])\s*`;
 const rgbColor = new RegExp(String.raw`^rgb\(${channel},${channel},${channel}\)$`);
 
-/** The check of each format, by its name without dashes. None of them backtracks far. */
+/** Validators by format name, with dashes removed. None of the regexes backtracks significantly. */
 const checks = new Map<string, (text: string) => boolean>([
   ["bsonobjectid", (text) => /^[0-9a-f]{24}$/i.test(text)],
   ["byte", (text) => text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text)],
@@ -40,12 +40,12 @@ export function isStringFormat(format: string): boolean {
   return checks.has(format.replaceAll("-", ""));
 }
 
-/** An unknown format is not checked. */
+/** Returns whether `text` is valid for the format. Unknown formats accept anything. */
 export function hasFormat(format: string, text: string): boolean {
   return checks.get(format.replaceAll("-", ""))?.(text) ?? true;
 }
 
-/** The parts of an IPv4 address may have leading zeros. */
+/** Returns whether the text is an IP address, allowing leading zeros in IPv4 octets. */
 function isPaddedIp(text: string): boolean {
   return isIpAddress(text.replace(/(?<=^|[.:])0+(?=\d)/g, ""));
 }
@@ -74,7 +74,7 @@ function isHostname(text: string): boolean {
   return /^\p{L}{2,}$/u.test(last) && labels.every((label) => /^(?!-)[-\d\p{S}\p{L}]+(?<!-)$/u.test(label));
 }
 
-/** 6, 8 or 20 bytes. */
+/** Returns whether the text is a MAC address of 6, 8 or 20 bytes. */
 function isMac(text: string): boolean {
   const pairs = /^[0-9a-f]{2}([:-])[0-9a-f]{2}(?:\1[0-9a-f]{2})+$/i.test(text);
   const isWellFormed = pairs || /^[0-9a-f]{4}(?:\.[0-9a-f]{4})+$/i.test(text);
@@ -84,13 +84,13 @@ function isMac(text: string): boolean {
 const dotAtom = String.raw`[^\s\p{Cc}()<>[\]:;@\\,."]+(?:\.[^\s\p{Cc}()<>[\]:;@\\,."]+)*`;
 const address = new RegExp(String.raw`^(?:${dotAtom}|"(?:[^"\\]|\\.)+")@(?:${dotAtom}|\[[\da-f.:]+\])$`, "u");
 
-/** RFC 5322: an address, alone or after a display name. */
+/** Returns whether the text is an RFC 5322 address, with or without a display name. */
 function isEmail(text: string): boolean {
   const trimmed = text.trim();
   return address.test(/^(?:"[^"]*"\s*|[^<>@,;:"]*)<([^<>]*)>$/.exec(trimmed)?.[1] ?? trimmed);
 }
 
-/** An absolute URI or an absolute path, as Go's ParseRequestURI takes them. */
+/** Returns whether the text is an absolute URI or path, as Go's ParseRequestURI defines them. */
 function isRequestUri(text: string): boolean {
   if (/\p{Cc}/u.test(text)) return false;
   const [, scheme, rest = ""] = /^([a-z][a-z\d+.-]*:)?([^?]*)/i.exec(text) ?? [];
@@ -115,7 +115,7 @@ function isIsbn13(text: string): boolean {
   return /^\d{13}$/.test(digits) && weightedSum(digits, (digit, i) => digit * (i % 2 === 0 ? 1 : 3)) % 10 === 0;
 }
 
-/** The issuers' prefixes, by the number's length. */
+/** Card issuer prefixes, by card number length. */
 const cardPrefixes: Readonly<Record<number, RegExp>> = {
   13: /^4/,
   14: /^3(0[0-5]|[68])/,
@@ -131,7 +131,7 @@ function isCardNumber(text: string): boolean {
 
 const second = 1_000_000_000n;
 
-/** Nanoseconds, by every spelling of a unit. */
+/** The spellings of each duration unit, and its length in nanoseconds. */
 const units: readonly (readonly [RegExp, bigint])[] = [
   [/^(ns$|nano)/, 1n],
   [/^([uµμ]s$|micro)/, 1_000n],
@@ -147,7 +147,7 @@ function unitNanos(unit: string): bigint | undefined {
   return units.find(([spelling]) => spelling.test(unit))?.[1];
 }
 
-/** Go's duration text, `1h2m3.5s`. Undefined when it is none. */
+/** Parses a Go duration such as `1h2m3.5s`. Returns undefined if it is invalid. */
 export function goDurationNanos(text: string): bigint | undefined {
   if (!/^[+-]?(?:(?:(?:\d{1,19}(?:\.\d{0,30})?|\.\d{1,30})(?:[nuµμm]s|[smh]))+|0)$/.test(text)) return undefined;
   let nanos = 0n;
@@ -158,7 +158,7 @@ export function goDurationNanos(text: string): bigint | undefined {
   return BigInt.asIntN(64, nanos) === nanos ? nanos : undefined;
 }
 
-/** The format `duration`: Go's, or any text with whole numbers of units in it, such as `2 weeks 1d`. */
+/** Parses the `duration` format: a Go duration, or any text that contains whole units, such as `2 weeks 1d`. */
 export function durationNanos(text: string): bigint | undefined {
   let nanos = goDurationNanos(text);
   if (nanos !== undefined) return nanos;

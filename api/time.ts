@@ -1,10 +1,10 @@
-/** Times on the wire. All are UTC; milliseconds since 1970 inside. */
+/** Converts between API timestamps, which are in UTC, and Unix milliseconds. */
 
 /** metav1.Time: `2006-01-02T15:04:05Z`. Fractions of a second are cut off. */
 export function formatTime(unixMs: number): string {
   const date = new Date(Math.floor(unixMs));
   const year = date.getUTCFullYear();
-  // toISOString goes through the C library's printf, which showed in the profile of every write.
+  // Use toISOString only for unusual years: it calls printf, which is slow enough to show in write profiles.
   if (!(year >= 1000 && year <= 9999)) return `${date.toISOString().slice(0, 19)}Z`;
   const day = `${year}-${twoDigits(date.getUTCMonth() + 1)}-${twoDigits(date.getUTCDate())}`;
   return `${day}T${twoDigits(date.getUTCHours())}:${twoDigits(date.getUTCMinutes())}:${
@@ -16,7 +16,7 @@ function twoDigits(value: number): string {
   return value < 10 ? `0${value}` : `${value}`;
 }
 
-/** RFC 3339 as a clock of that time zone shows it, with the zone's offset. @param timeZone IANA name */
+/** Formats RFC 3339 local time with the zone's offset. @param timeZone IANA name */
 export function formatZonedTime(unixMs: number, timeZone: string): string {
   if (timeZone === "UTC") return formatTime(unixMs);
   const format = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" });
@@ -34,7 +34,7 @@ export function formatMicroTime(unixMs: number, micros = 0): string {
 
 const rfc3339 = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:[.,](\d{1,9}))?(Z|[+-]\d{2}:\d{2})$/;
 
-/** As the server writes them, on a day that every month has: nothing is left to check. */
+/** Matches canonical timestamps on days 1 to 28, which need no further range checks. */
 const plainTime = /^[12]\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
 
 export interface ParsedTime {
@@ -51,7 +51,7 @@ export function parseTimeExact(text: string): ParsedTime | undefined {
   const [, year, month, day, hour, minute, second, fraction = "", zone = "Z"] = match;
   const utc = Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second));
   const check = new Date(utc);
-  // Date.UTC rolls 31 February over and reads years below 100 as 19xx: a field that changed was out of range.
+  // Detect out-of-range fields by round trip: Date.UTC rolls 31 February over and maps years below 100 to 19xx.
   if (
     check.getUTCFullYear() !== Number(year) || check.getUTCMonth() + 1 !== Number(month) ||
     check.getUTCDate() !== Number(day) || check.getUTCHours() !== Number(hour) ||
@@ -71,18 +71,18 @@ export function parseTimeExact(text: string): ParsedTime | undefined {
   };
 }
 
-/** Milliseconds since 1970, or undefined when `text` is no RFC 3339 time. */
+/** Parses an RFC 3339 time to Unix milliseconds. Returns undefined if it is invalid. */
 export function parseTime(text: string): number | undefined {
   return parseTimeExact(text)?.unixMs;
 }
 
-/** Converts a stored timestamp to the clock as it is set now, so that an age does not include a step of the clock. */
+/** Adjusts a stored timestamp for later jumps of the wall clock, so that computed ages exclude them. */
 export type Rebase = (timeMs: number) => number;
 
 /** The {@linkcode Rebase} of a clock that has never stepped. */
 export const unstepped: Rebase = (timeMs) => timeMs;
 
-/** Whether a timestamp of a past event lies further ahead than machines' clocks differ, which means that a clock was set back. */
+/** Returns whether a past event's timestamp is too far ahead to be clock skew, meaning that a clock was set back. */
 export function isFromTheFuture(timeMs: number, nowMs: number): boolean {
   return timeMs > nowMs + 30_000;
 }

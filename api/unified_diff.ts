@@ -1,6 +1,6 @@
 /**
- * A unified diff by the Ratcliff/Obershelp method: take the longest common run of lines, then do the same on both
- * sides of it. Kubernetes's messages are made that way; Myers's method would divide the same change otherwise.
+ * Computes a unified diff with the Ratcliff/Obershelp algorithm: find the longest common run of lines, then recurse on
+ * both sides. Kubernetes's messages use it, and Myers's algorithm would produce different hunks.
  */
 
 const contextLines = 3;
@@ -44,10 +44,10 @@ function hunkText(a: readonly string[], b: readonly string[], changes: readonly 
   return `@@ -${range(first.aStart - before, "+")} +${range(first.bStart - before, "-")} @@\n${lines.join("\n")}\n`;
 }
 
-/** The spans without a common run, in order. */
+/** Returns the differing spans, in order. */
 function changesOf(a: readonly string[], b: readonly string[]): Span[] {
   const positions = Map.groupBy(b.keys(), (j) => b[j]);
-  // In a long text, a frequent line begins no run.
+  // In long inputs, very frequent lines are not used to start a match.
   const frequent = b.length < 200 ? Infinity : Math.floor(b.length / 100) + 1;
   for (const [line, found] of positions) if (found.length > frequent) positions.delete(line);
   const changes: Span[] = [];

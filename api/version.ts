@@ -1,7 +1,7 @@
-/** The version of Kubernetes that every component speaks. */
+/** The Kubernetes version that all components implement and report. */
 export const kubernetesVersion = "v1.36.0";
 
 const [major = "", minor = ""] = kubernetesVersion.slice(1).split(".");
 
-/** The labels of kubernetes_build_info that are true here: nothing is built, and there is no Go. */
+/** The kubernetes_build_info labels that apply here. Labels about the build and Go are omitted. */
 export const buildLabels = { git_version: kubernetesVersion, major, minor } as const;

@@ -1,4 +1,4 @@
-/** The custom resources of autoscaling.k8s.io/v1 (kubernetes/autoscaler), as far as a recommender reads and writes them. */
+/** The autoscaling.k8s.io/v1 custom resources (kubernetes/autoscaler), limited to what the recommender uses. */
 import type { V2CrossVersionObjectReference } from "./gen/types.ts";
 import type { KubeObject } from "./meta.ts";
 import { defineResource, type ResourceInfo } from "./resources.ts";
@@ -20,13 +20,13 @@ export const usageCheckpoints: ResourceInfo = defineResource(
   { shortNames: ["vpacheckpoint"] },
 );
 
-/** The add-on's ClusterRole. The recommender works while it is there. */
+/** The add-on's ClusterRole. The recommender runs only while this role exists. */
 export const recommenderRole = "system:sauropod:vpa-recommender";
 
 export type Amounts = Record<string, string | number>;
 
 export interface ContainerPolicy {
-  /** `*`: all that have none of their own. */
+  /** `*` applies to all containers without a policy of their own. */
   containerName?: string;
   mode?: "Auto" | "Off";
   minAllowed?: Amounts;
@@ -56,7 +56,7 @@ export interface VerticalAutoscaler extends KubeObject {
 
 export interface HistogramCheckpoint {
   referenceTimestamp?: string | null;
-  /** The weight of each bucket, by its number; the heaviest has 10,000. No schema checks them. */
+  /** Weights by bucket index, scaled so that the largest is 10,000. The schema does not validate them. */
   bucketWeights?: Record<string, unknown>;
   totalWeight?: number;
 }

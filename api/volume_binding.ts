@@ -1,17 +1,17 @@
-/** How claims and volumes find each other: what binder, scheduler, provisioners and kubelets agree upon. */
+/** Volume binding conventions shared by the binder, scheduler, provisioners and kubelets. */
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass, Volume } from "./gen/types.ts";
 import { matchesLabelSelector } from "./labels.ts";
 import { matchesNodeSelector } from "./node_selector.ts";
 import { parseQuantity } from "./quantity.ts";
 
-/** Annotations by which claims and volumes remember how they came together. */
+/** Annotations that record how a claim and its volume were bound. */
 export const bindingMarks = {
   completed: "pv.kubernetes.io/bind-completed",
   byController: "pv.kubernetes.io/bound-by-controller",
   provisionedBy: "pv.kubernetes.io/provisioned-by",
-  /** These annotations name the provisioner that is to make the volume; the second is for old provisioners. */
+  /** Both name the provisioner that should create the volume. The beta one is for old provisioners. */
   provisioner: ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"],
-  /** Where the first pod of a claim will run, which waited for it. */
+  /** On a WaitForFirstConsumer claim: the node that the scheduler selected for its first pod. */
   selectedNode: "volume.kubernetes.io/selected-node",
 } as const;
 
@@ -19,39 +19,39 @@ export const bindingMarks = {
 export const localProvisioner = "sauropod.dev/local";
 
 /**
- * The name of a local volume's directory in a cluster's `volumes/`; undefined for any other PersistentVolume. The rest of
- * its `hostPath` only informs people: a copied or moved cluster must find the volume in its own directory.
+ * Returns a local volume's directory name under the cluster's `volumes/`, or undefined for other PersistentVolumes. The
+ * rest of `hostPath` is ignored, so that a copied or moved cluster finds the volume in its own directory.
  */
 export function localVolumeHandle({ metadata, spec }: Readonly<PersistentVolume>): string | undefined {
   if (metadata?.annotations?.[bindingMarks.provisionedBy] !== localProvisioner) return undefined;
   return /\/volumes\/(\w[\w.-]*)$/.exec(spec?.hostPath?.path ?? "")?.[1];
 }
 
-/** On the Node of a machine that joined: its own address in the network of machines. */
+/** Set on the Node of a joined machine: the IPv4 address at which the other machines reach it. */
 export const machineAnnotation = "sauropod.dev/machine";
 
-/** On nodes that do not share the first machine's disk. */
+/** Set on nodes that do not share the first machine's disk. */
 export const otherDiskLabel = "sauropod.dev/other-machine";
 
 /**
- * On nodes that serve their machine's volumes to other machines: the Node's own name, or "" on the first machine. As an
- * annotation of a local volume, it names the machine too.
+ * Set on nodes that serve their machine's volumes to other machines. The value is the Node's name, or "" on the first
+ * machine. As an annotation on a local volume, it identifies the volume's machine.
  */
 export const diskLabel = "sauropod.dev/disk";
 
 const classAnnotation = "volume.beta.kubernetes.io/storage-class";
 
-/** "" where none is wanted; undefined where none was said, which a default class may fill in later. */
+/** Returns the storage class name: "" for explicitly none, or undefined if unset, so that a default may apply later. */
 export function classOf(object: Readonly<PersistentVolume | PersistentVolumeClaim>): string | undefined {
   return object.metadata?.annotations?.[classAnnotation] ?? object.spec?.storageClassName;
 }
 
-/** Whether a claim of that class waits until the scheduler knows where its first pod runs. */
+/** Returns whether claims of this class are bound only after their first pod is scheduled. */
 export function waitsForConsumer(storageClass: Readonly<StorageClass> | undefined): boolean {
   return storageClass?.volumeBindingMode === "WaitForFirstConsumer";
 }
 
-/** The claim that a pod's volume stands for; undefined for volumes of other kinds. */
+/** Returns the name of the claim that a pod volume refers to, or undefined for other volume types. */
 export function claimNameOf(pod: Readonly<Pod>, volume: Readonly<Volume>): string | undefined {
   if (volume.ephemeral !== undefined) return `${pod.metadata?.name}-${volume.name}`;
   return volume.persistentVolumeClaim?.claimName;
@@ -65,7 +65,7 @@ export function claimKeysOf(pod: Readonly<Pod>): string[] {
   });
 }
 
-/** Whether `volume` belongs to `claim`, or is kept for a claim of that name. */
+/** Returns whether `volume` is bound to `claim`, or pre-bound to a claim of that name. */
 export function isKeptFor(volume: Readonly<PersistentVolume>, claim: Readonly<PersistentVolumeClaim>): boolean {
   const { claimRef } = volume.spec ?? {};
   if (claimRef === undefined) return false;
@@ -73,7 +73,7 @@ export function isKeptFor(volume: Readonly<PersistentVolume>, claim: Readonly<Pe
   return (claimRef.uid ?? "") === "" || claimRef.uid === claim.metadata?.uid;
 }
 
-/** Why the volume cannot serve the claim, in upstream's words; null when it can. */
+/** Returns upstream's message for why the volume does not satisfy the claim, or null if it does. */
 export function mismatch(volume: Readonly<PersistentVolume>, claim: Readonly<PersistentVolumeClaim>): string | null {
   if (sizeOf(volume) < requestedSize(claim)) return "requested PV is too small";
   if ((classOf(volume) ?? "") !== (classOf(claim) ?? "")) return "storageClassName does not match";
@@ -86,8 +86,8 @@ export function mismatch(volume: Readonly<PersistentVolume>, claim: Readonly<Per
 }
 
 /**
- * The volume that the claim gets: one that is kept for it, else the smallest that is free and serves it.
- * @param node where the claim's first pod will run; null: not known, and it does not matter; `later`: not known yet
+ * Picks a volume for the claim: a pre-bound one, or else the smallest available one that satisfies it.
+ * @param node the first pod's node; null ignores node affinity; `later` accepts only a pre-bound volume
  */
 export function bestVolume(
   claim: Readonly<PersistentVolumeClaim>,
@@ -129,7 +129,7 @@ export function sizeOf(volume: Readonly<PersistentVolume>): bigint {
   return parseQuantity(volume.spec?.capacity?.["storage"] ?? "0").nanos;
 }
 
-/** Either annotation marks a StorageClass as the default. Of several such classes, the newest counts. */
+/** Either annotation marks a StorageClass as the default. If several classes are marked, the newest wins. */
 export const defaultClassAnnotations = [
   "storageclass.kubernetes.io/is-default-class",
   "storageclass.beta.kubernetes.io/is-default-class",

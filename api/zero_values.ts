@@ -1,6 +1,6 @@
 /**
- * Kubernetes decodes an object into Go structures and encodes it again, so `hostNetwork: false` is lost and
- * `resources: {}` appears. These functions give an object that form. The nulls that Go writes are in nulls.ts.
+ * Normalizes zero values as a round trip through Go's structs does: `hostNetwork: false` is dropped and `resources: {}`
+ * is added. Go's nulls are handled in nulls.ts.
  */
 import { presenceOf } from "./go_shape.ts";
 import type { Json } from "./json_value.ts";
@@ -9,9 +9,9 @@ import { elementType, type FieldSchema, findSchema } from "./schema.ts";
 interface Shape {
   /** Fields whose "", 0 or false is left out. */
   readonly omitted: Set<string>;
-  /** Fields that hold structures; `many` in a list or map. */
+  /** Fields that hold structs. `many` marks a list or map of them. */
   readonly nested: Map<string, { readonly shape: Shape; readonly many: boolean }>;
-  /** Fields that are always there, with their zero. */
+  /** Fields that are always written, with their zero values. */
   readonly filled: { readonly name: string; readonly zero: () => unknown }[];
 }
 
@@ -35,14 +35,14 @@ function normalize(value: Json, { omitted, nested, filled }: Shape): void {
   }
 }
 
-/** A memo of a pure function of the generated schemas. */
+/** Caches the shapes, which depend only on the generated schemas. */
 const shapes = new Map<string, Shape>();
 
 function shapeOf(type: string): Shape {
   const known = shapes.get(type);
   if (known !== undefined) return known;
   const shape: Shape = { omitted: new Set(), nested: new Map(), filled: [] };
-  shapes.set(type, shape); // before its fields, for JSONSchemaProps holds itself
+  shapes.set(type, shape); // cached first, because JSONSchemaProps is recursive
   for (const field of findSchema(type)?.fields.values() ?? []) {
     const { name } = field;
     const presence = presenceOf(type, field);
@@ -57,7 +57,7 @@ function shapeOf(type: string): Shape {
   return shape;
 }
 
-/** Undefined where Go's zero is null. A required list is empty in memory, as its TypeScript type promises. */
+/** Returns a factory for a field's zero value, or undefined if Go's is null. A required list gets `[]`, as typed. */
 function zeroOf({ type, required }: FieldSchema): (() => unknown) | undefined {
   switch (type.kind) {
     case "string":

@@ -1,6 +1,7 @@
 /**
- * Writes bindings so that each is a witness of its template's deletion (ADR 56). A witness has the hub's finalizer, so it
- * outlasts the template, and the template as its owner, which the garbage collector removes for `--cascade=orphan`.
+ * Writes bindings as witnesses, which record how their template was deleted (ADR 56). A witness has the hub's
+ * finalizer, so that it outlives the template, and an owner reference to the template, which the garbage collector
+ * removes on `--cascade=orphan`.
  */
 import { equalJson } from "../api/json_value.ts";
 import { isDeleted, type KubeObject } from "../api/meta.ts";
@@ -43,11 +44,11 @@ export class BindingWriter {
     const isNew = binding === undefined && !isDispatched && !isContainer(bound.template);
     if (isNew || (binding !== undefined && isWitness(binding) && !isDeleted(binding))) {
       const written = await this.#put(bound, wanted, true);
-      // A new binding may be younger than the orphaning of its template, so the first Work waits for a read.
+      // The template may have been orphaned before the binding was created, so re-read it before the first Work.
       const dispatchesFirst = !isDispatched && destinationsOf(written.spec).length > 0;
       return !dispatchesFirst || await this.#isAlive(bound) ? written : undefined;
     }
-    // The cache may not show yet that the template was orphaned, and a new owner reference would turn that into a deletion.
+    // Bypass the cache: if the template was just orphaned, adding an owner reference would turn that into a deletion.
     if (!await this.#isAlive(bound)) return undefined;
     if (binding !== undefined && isDeleted(binding)) {
       if (otherFinalizers(binding).length > 0) return undefined;
@@ -55,11 +56,11 @@ export class BindingWriter {
     }
     const kept = binding !== undefined && isDeleted(binding) ? undefined : binding;
     const owned = await this.#put({ ...bound, binding: kept }, wanted, false);
-    // The garbage collector orphans only the dependents that existed when the template was deleted.
+    // Check again: the garbage collector orphans only dependents that existed when the template was deleted.
     return await this.#isAlive(bound) ? await this.#setFinalizer(key, owned, true) : undefined;
   }
 
-  /** Fails with a conflict if the binding has changed since it was read. */
+  /** Removes the finalizer and deletes the binding. Fails with a conflict if it changed since it was read. */
   async drop(key: string, binding: Readonly<ResourceBinding>): Promise<void> {
     const { client, bindings } = this.#hub;
     const { namespace, name = "", uid = "" } = binding.metadata ?? {};
@@ -67,7 +68,7 @@ export class BindingWriter {
     await client.delete(bindings.info(namespace), name, namespace, { preconditions: { uid } }).catch(nullIfNotFound);
   }
 
-  /** Reads from the API that neither the template nor its namespace is being deleted. */
+  /** Checks with uncached reads that the template and its namespace exist and are not being deleted. */
   async #isAlive({ kind, template }: Bound): Promise<boolean> {
     const { client } = this.#hub;
     const { namespace, name = "", uid } = template.metadata ?? {};

@@ -1,4 +1,4 @@
-/** Writes what is known of each member into its Cluster: the Ready condition and its taint, the version and the capacity. */
+/** Keeps each member's Cluster up to date: its Ready condition, health taint, version and capacity. */
 import { setConditions } from "../api/conditions.ts";
 import type { Node, Pod, Taint } from "../api/gen/types.ts";
 import { equalJson } from "../api/json_value.ts";
@@ -19,7 +19,7 @@ import { type Member, whileReady } from "./members.ts";
 import { clusters } from "./resources.ts";
 import type { ClusterStatus } from "./types.ts";
 
-/** All that is cached of a pod. */
+/** The subset of a pod that is cached. */
 interface PodUsage extends KubeObject {
   requests?: Requests;
 }
@@ -34,7 +34,7 @@ export function startClusterStatus(context: Pick<Hub, "client" | "members" | "re
 
   async function writeStatus(member: Member, observed: ClusterStatus): Promise<void> {
     const { cluster, isReady, failure, wasHeard } = member;
-    // The stored condition stands until this leader's probes have a result.
+    // Keep the stored condition until this leader has a probe result of its own.
     if (isReady ? !wasHeard : failure === undefined && !wasHeard) return;
     const { reason, message } = isReady
       ? { reason: "ClusterReady", message: "The member is healthy and accepts workloads" }
@@ -72,7 +72,7 @@ export function startClusterStatus(context: Pick<Hub, "client" | "members" | "re
   onChange(members.clusters, ({ metadata }) => queue.add(metadata?.name ?? ""));
 }
 
-/** Replaces the taint that stands for the Ready condition. A NoExecute taint needs a time, from which tolerations count. */
+/** Replaces the health taint with `key`, and defaults `timeAdded`, from which NoExecute tolerations are counted. */
 function withHealthTaint(taints: readonly Taint[], key: string | undefined, now: number): Taint[] {
   const kept = taints.filter((each) => !isHealthTaint(each) || each.key === key);
   const all = key === undefined || kept.some(isHealthTaint) ? kept : [...kept, { key, effect: "NoSchedule" }];
@@ -106,7 +106,7 @@ function observeMember({ rest }: Member, scope: Scope, report: (observed: Cluste
   queue.add("version");
   void Promise.all([nodeInformer.synced, podInformer.synced]).then(() => {
     queue.add("capacity");
-    // An upgrade shows in the nodes, even if the API never stopped answering.
+    // Re-read the version on node changes too, to detect upgrades that cause no API downtime.
     onChange(nodeInformer, () => ["version", "capacity"].forEach((what) => queue.addAfter(what, summaryDelayMs)));
     onChange(podInformer, () => queue.addAfter("capacity", summaryDelayMs));
   });

@@ -16,7 +16,7 @@ import { maxRetryMs } from "./limits.ts";
 import type { MemberCredentials } from "./types.ts";
 
 export interface FederationDeps extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
-  /** With an administrator's rights. */
+  /** A connection to the hub with administrator rights. */
   readonly hub: Transport;
   readonly connect: (credentials: MemberCredentials) => ClosableTransport;
 }
@@ -52,18 +52,18 @@ export class Scope {
     this.#informers.delete(informer);
   }
 
-  /** Returns a queue whose keys `workers` calls of `reconcile` take. A key whose call rejects is retried with back-off. */
+  /** Creates a work queue served by `workers` concurrent calls of `reconcile`. Failed keys are retried with backoff. */
   queue(workers: number, reconcile: (key: string) => Promise<void>): WorkQueue<string> {
     const queue = createWorkQueue<string>(this.#deps, { maxDelayMs: maxRetryMs });
     if (this.signal.aborted) queue.shutdown();
     this.#queues.push(queue);
-    // A queue that is shut down still hands out the keys that wait.
+    // A queue still returns its pending keys after shutdown, so skip them.
     const unlessStopped = async (key: string) => this.signal.aborted ? undefined : await reconcile(key);
     this.#workers.push(runWorkers(queue, workers, unlessStopped, this.#deps.log));
     return queue;
   }
 
-  /** Resolves when the reconciliations under way have ended. */
+  /** Stops all informers and queues, and waits for running reconciliations to finish. */
   async stop(): Promise<void> {
     this.#stop.abort();
     for (const informer of this.#informers) informer.stop();

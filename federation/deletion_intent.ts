@@ -1,4 +1,4 @@
-/** Finds out whether a template is gone, and what its user meant to happen in the members (ADR 56). */
+/** Determines whether a template is gone, and whether its user meant to delete or orphan the copies (ADR 56). */
 import { isDeleted, type KubeObject } from "../api/meta.ts";
 import { customResourceDefinitions, namespaces } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
@@ -17,7 +17,7 @@ export class DeletionIntents {
   }
 
   /**
-   * Reads the uid of the template from the API. Null: it does not exist. Undefined: the hub cannot tell at the moment.
+   * Reads the template's UID from the API. Returns null if it does not exist, or undefined if that is unknown.
    * @param definition the name of the kind's CRD, if it has one
    */
   async liveUid(key: string, definition: string | undefined): Promise<string | null | undefined> {
@@ -25,7 +25,7 @@ export class DeletionIntents {
     const { kind, namespace, name } = splitTemplateKey(key);
     const info = templates.watch(kind)?.kind.info;
     if (info !== undefined) {
-      // The 404 of a GET may also mean that an apiserver does not serve the kind. An empty list is unambiguous.
+      // List instead of GET: a 404 could also mean that the kind is not served, but an empty list is unambiguous.
       const fieldSelector = `metadata.name=${name.replace(/[\\,=]/g, "\\$&")}`;
       try {
         const { items } = await client.list(info, omitUndefined({ namespace: namespace || undefined, fieldSelector }));
@@ -39,14 +39,14 @@ export class DeletionIntents {
     return isDefined ? undefined : null;
   }
 
-  /** The template with this uid must be gone. @param binding as it was read from the API after that was known */
+  /** Decides what happens to a deleted template's copies. @param binding read after the deletion was confirmed */
   async removalOf(key: string, uid: string, binding: Readonly<ResourceBinding> | undefined): Promise<Removal> {
-    const own = this.#hub.templates.sawDeleted(key, uid) ? "delete" : testimonyOf(binding);
+    const own = this.#hub.templates.sawDeleted(key, uid) ? "delete" : removalRecordedBy(binding);
     const removals = [own, ...await this.containerRemovals(key, binding)];
     return removals.includes("release") ? "release" : removals.includes("forget") ? "forget" : "delete";
   }
 
-  /** A template also goes with its namespace or its CRD. If that was orphaned, so is the template. */
+  /** Returns the removals implied by the template's namespace and CRD. If either was orphaned, so is the template. */
   async containerRemovals(key: string, binding: Readonly<ResourceBinding> | undefined): Promise<Removal[]> {
     const { client, bindings, templates } = this.#hub;
     const definition = binding?.spec.definition ?? templates.watch(splitTemplateKey(key).kind)?.kind.definition;
@@ -61,7 +61,7 @@ export class DeletionIntents {
         if (container !== null && isBeingOrphaned(container)) return "release";
         // The garbage collector changes the binding before it removes the finalizer, so this read must come second.
         const witness = bindings.byIndex("template", containerKey).find(({ spec }) => spec.resource.uid === uid);
-        return testimonyOf(witness && await this.liveBinding(witness));
+        return removalRecordedBy(witness && await this.liveBinding(witness));
       }),
     );
   }
@@ -74,7 +74,7 @@ export class DeletionIntents {
   }
 }
 
-function testimonyOf(binding: Readonly<ResourceBinding> | undefined): Removal {
+function removalRecordedBy(binding: Readonly<ResourceBinding> | undefined): Removal {
   if (binding === undefined) return "forget";
   return isWitness(binding) ? "delete" : isOwned(binding) ? "forget" : "release";
 }

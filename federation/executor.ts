@@ -1,4 +1,4 @@
-/** Carries out one member's Works. It has a queue and informers of its own, so a slow member delays no other. */
+/** Starts an executor for each Ready member, with its own queue and informers, so that slow members delay no others. */
 import { clone, equalJson } from "../api/json_value.ts";
 import { isDeleted } from "../api/meta.ts";
 import { apiVersionOf, defineResource, namespaces, type ResourceInfo } from "../api/resources.ts";
@@ -64,13 +64,13 @@ export function startExecutors(hub: Hub): void {
   });
 }
 
-/** The executor remembers this about a Work, because the informers may be behind. */
-interface Memory {
+/** Per-Work state that the executor keeps because its informers may be stale. */
+interface WorkState {
   /** The Work's uid and generation. */
   readonly version: string;
-  /** The last apply: when it was, and the resourceVersion that it left. */
+  /** The time of the last apply and the resulting resourceVersion. */
   applied?: { readonly at: number; readonly resourceVersion: string };
-  /** Since when the Work has waited for the member's informer. */
+  /** When the Work started waiting for the member's informer to catch up. */
   behindSince?: number;
   status?: WorkStatus;
 }
@@ -85,7 +85,7 @@ class Executor {
   readonly #queue: WorkQueue<string>;
   /** The objects that the hub manages in the member, by version and kind. */
   readonly #informers = new Map<string, Informer<Template>>();
-  readonly #memories = new Map<string, Memory>();
+  readonly #workStates = new Map<string, WorkState>();
 
   constructor(hub: Hub, member: Member, scope: Scope) {
     this.#hub = hub;
@@ -105,26 +105,26 @@ class Executor {
     const work = this.#hub.works.get(`${this.#namespace}/${name}`);
     if (work?.spec.removing === true) return await this.#remove(name);
     if (work === undefined || !isWorkOf(work, this.#member.cluster) || originOf(manifestOf(work)) === undefined) {
-      return void this.#memories.delete(name);
+      return void this.#workStates.delete(name);
     }
     const version = `${work.metadata?.uid}/${work.metadata?.generation}`;
-    if (this.#memories.get(name)?.version !== version) this.#memories.set(name, { version });
-    const memory = this.#memories.getOrInsert(name, { version });
+    if (this.#workStates.get(name)?.version !== version) this.#workStates.set(name, { version });
+    const state = this.#workStates.getOrInsert(name, { version });
     let outcome: ApplyResult | undefined;
     try {
-      outcome = await this.#converge(work, memory);
+      outcome = await this.#converge(work, state);
     } catch (error) {
-      // A conflict means that the object has just changed, and the next attempt sees it.
+      // On a conflict just retry: the next attempt will see the changed object.
       if (!(error instanceof ApiError) || isConflict(error)) throw error;
       const hint = error.code === 404 ? " (the member may lack the namespace or the CRD)" : "";
-      await this.#report(work, memory, { reason: "AppliedFailed", message: error.message + hint });
+      await this.#report(work, state, { reason: "AppliedFailed", message: error.message + hint });
       throw error;
     }
-    if (outcome !== undefined) await this.#report(work, memory, outcome);
+    if (outcome !== undefined) await this.#report(work, state, outcome);
   }
 
-  /** Applies the manifest unless the member has it. Undefined if there is nothing to report yet. */
-  async #converge(work: Readonly<Work>, memory: Memory): Promise<ApplyResult | undefined> {
+  /** Applies the manifest if the member's object differs. Returns undefined if there is nothing to report yet. */
+  async #converge(work: Readonly<Work>, state: WorkState): Promise<ApplyResult | undefined> {
     const { name = "" } = work.metadata ?? {};
     const { clock } = this.#hub.deps;
     if (work.spec.suspendDispatching === true) {
@@ -133,17 +133,17 @@ class Executor {
     const manifest = labelled(manifestOf(work), this.#hub.id);
     const kind = this.#kindOf(work);
     const informer = this.#informerOf(kind.info);
-    const { applied } = memory;
+    const { applied } = state;
     const wasApplied = applied !== undefined || memberStatus(work).applied;
     const isBehind = !informer.hasSynced || !atLeast(informer.resourceVersion, applied?.resourceVersion ?? "");
     if (wasApplied && isBehind) {
-      // An informer never catches up if the member has lost the CRD, so the object is read once the wait is over.
-      memory.behindSince ??= clock.monotonic();
+      // The informer never catches up if the member's CRD was deleted, so fall back to a direct read after a timeout.
+      state.behindSince ??= clock.monotonic();
       this.#queue.addAfter(name, maxRetryMs);
-      if (clock.monotonic() - memory.behindSince < maxRetryMs) return undefined;
+      if (clock.monotonic() - state.behindSince < maxRetryMs) return undefined;
     }
-    delete memory.behindSince;
-    // The informer does not show an object that the member had before.
+    delete state.behindSince;
+    // The informer sees only managed objects, so read from the API to find a pre-existing one.
     let object = (isBehind ? undefined : informer.get(keyOf(manifest))) ?? await this.#objects.get(kind.info, manifest);
     if (object !== undefined && isKept(object, this.#hub.id)) {
       object = await this.#objects.adopt(kind.info, object, originOf(manifest));
@@ -151,15 +151,15 @@ class Executor {
     const isOurs = object !== undefined && isCopyOf(object, manifest);
     const conflict = object === undefined || isOurs ? undefined : await this.#objects.conflictWith(object, manifest);
     if (object !== undefined && conflict !== undefined) {
-      // A namespace is shared with the member, which keeps it as it is. One that is terminating has to be created again.
+      // An existing namespace is shared with the member and left unchanged. A terminating one must be recreated later.
       if (kind.info.kind === namespaces.kind && !isDeleted(object)) return { object, kind };
       this.#queue.addAfter(name, maxRetryMs);
       return { reason: "Conflict", message: conflict };
     }
 
-    const wanted = object === undefined ? creating(manifest) : adapted(manifest, object, kind, isOurs);
+    const wanted = object === undefined ? asCreateOnly(manifest) : asUpdateOf(manifest, object, kind, isOurs);
     if (wasApplied && isOurs && object !== undefined) {
-      // Admission may have changed a field, so what the last apply left counts as right.
+      // Member admission may have changed fields, so the result of the last apply does not count as drift.
       if (object.metadata?.resourceVersion === applied?.resourceVersion || includesFields(object, wanted)) {
         return { object, kind };
       }
@@ -167,22 +167,22 @@ class Executor {
       if (waitMs > 0) return void this.#queue.addAfter(name, waitMs);
     }
     const stored = await serverSideApply(this.#member.transport, kind.info, wanted, object !== undefined);
-    memory.applied = { at: clock.monotonic(), resourceVersion: stored.metadata?.resourceVersion ?? "" };
+    state.applied = { at: clock.monotonic(), resourceVersion: stored.metadata?.resourceVersion ?? "" };
     return { object: stored, kind };
   }
 
-  async #report(work: Readonly<Work>, memory: Memory, outcome: ApplyResult): Promise<void> {
-    const before = memory.status ?? work.status;
+  async #report(work: Readonly<Work>, state: WorkState, outcome: ApplyResult): Promise<void> {
+    const before = state.status ?? work.status;
     const status = workStatus(work, before, outcome, this.#hub.deps.clock.now());
     if (equalJson(status, before) || this.#scope.signal.aborted) return;
     const { name = "", uid } = work.metadata ?? {};
-    // If the outcome of the write stays unknown, the next report must not be skipped.
-    memory.status = {};
+    // Clear the cached status first, so that the next report is not skipped if this write fails.
+    state.status = {};
     await this.#hub.client.patch(works, { namespace: this.#namespace, name, subresource: "status" }, "merge", {
       metadata: { uid },
       status,
     });
-    memory.status = status;
+    state.status = status;
   }
 
   /** Deletes or releases the member's object, if it is the hub's, and then deletes the Work. */
@@ -192,9 +192,9 @@ class Executor {
     if (work?.spec.removing !== true) return;
     const manifest = manifestOf(work);
     const { info } = this.#kindOf(work);
-    // The contents of a namespace or a CRD go first, since some may have to be preserved.
+    // Remove the contents of a namespace or CRD first, since some may have to be preserved.
     if (this.#contentsOf(manifest).some(({ spec }) => spec.removing)) return this.#queue.addAfter(name, informerLagMs);
-    // A Work that was not written for this Cluster is only deleted, so that `status` reports its object.
+    // For a Work of an earlier Cluster, delete only the Work. `federation status` then reports its object.
     const isOwn = isWorkOf(work, this.#member.cluster) && originOf(manifest) !== undefined;
     const object = isOwn ? await this.#objects.get(info, manifest) : undefined;
     if (object !== undefined && isCopyOf(object, manifest) && !isDeleted(object)) {
@@ -211,7 +211,7 @@ class Executor {
     );
   }
 
-  /** Finds an object that the deletion would take along or break. Only the member knows them all. */
+  /** Finds an object in the member that the deletion would also delete or break. */
   async #dependentOf(work: Readonly<Work>, object: Readonly<Template>): Promise<Template | "changing" | undefined> {
     const inventory = new Inventory(this.#member.rest, this.#hub.id);
     if (isContainer(object)) return this.#contentsOf(object).map(manifestOf)[0] ?? await inventory.dependentOf(object);
@@ -220,7 +220,7 @@ class Executor {
     const usersWork = this.#hub.works.get(`${this.#namespace}/${uniqueName(referenceOf(user))}`);
     const { applied = true, appliedMessage } = usersWork === undefined ? {} : memberStatus(usersWork);
     if (!applied && appliedMessage === undefined) return "changing";
-    // The user's Work may have been carried out since the user was seen.
+    // Check again: the dependent workload's Work may have been applied since it was listed.
     return (await inventory.userOf(object))?.metadata?.uid === user.metadata?.uid ? user : "changing";
   }
 
@@ -258,16 +258,16 @@ function labelled(manifest: Readonly<Template>, hubId: string): Template {
   };
 }
 
-/** An apply ignores the resourceVersion when it creates, and so this one fails only if somebody else was faster. */
-function creating(manifest: Readonly<Template>): Template {
+/** Makes an apply create-only: the dummy resourceVersion is ignored on create, but conflicts if the object exists. */
+function asCreateOnly(manifest: Readonly<Template>): Template {
   return { ...manifest, metadata: { ...manifest.metadata, resourceVersion: "1" } };
 }
 
-/** The manifest for an update of this very object. Under Karmada's label it keeps the replicas that the member has set. */
-function adapted(manifest: Readonly<Template>, object: Readonly<Template>, kind: Kind, isOurs: boolean): Template {
+/** Returns the manifest with update preconditions. With the retain-replicas label, it keeps the member's replicas. */
+function asUpdateOf(manifest: Readonly<Template>, object: Readonly<Template>, kind: Kind, isOurs: boolean): Template {
   const { uid, resourceVersion } = object.metadata ?? {};
   const replicas = replicasOf(kind, object);
-  // An evacuation still scales to zero, and a failback up from there.
+  // Scaling to or from zero still applies, so that evacuation and failback work.
   const retains = manifest.metadata?.labels?.[retainReplicasLabel] === "true" &&
     Boolean(replicas && replicasOf(kind, manifest));
   const wanted: Template = {

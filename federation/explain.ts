@@ -1,4 +1,4 @@
-/** Says in sentences where an object of the hub is, and why. It reads the hub's API only. */
+/** Explains in plain text where a hub object is placed and why, using only the hub's API. */
 import { findCondition } from "../api/conditions.ts";
 import type { CustomResourceDefinition } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";

@@ -1,4 +1,4 @@
-/** The hub's own objects, as its controllers see them. */
+/** The informers and clients that the hub's controllers share. */
 import type { KubeObject } from "../api/meta.ts";
 import type { ResourceInfo } from "../api/resources.ts";
 import type { EventRecorder, Informer, InformerOptions, RestClient } from "../client/mod.ts";
@@ -67,7 +67,7 @@ export interface Hub {
   readonly works: Informer<Work>;
 }
 
-/** Resolves when every informer has its first list: deciding on less would delete what is merely not known yet. */
+/** Starts the hub's informers and waits for them to sync. Acting on partial caches would delete objects wrongly. */
 export async function observeHub(
   base: Pick<Hub, "id" | "deps" | "scope" | "client" | "recorder" | "members">,
 ): Promise<Hub> {
@@ -110,13 +110,13 @@ export async function observeHub(
   return hub;
 }
 
-/** The key of the Work's template, or none for a Work that the hub did not make. */
+/** Returns the Work's template key, or an empty list if the hub did not create the Work. */
 export function workTemplateKeys(work: Readonly<Work>): string[] {
   const manifest = manifestOf(work);
   return originOf(manifest) === undefined ? [] : [templateKey(referenceOf(manifest))];
 }
 
-/** False for a Work that is left from an earlier member of the same name. */
+/** Returns whether the Work belongs to this Cluster, rather than to an earlier member with the same name. */
 export function isWorkOf(work: Readonly<Work>, { metadata }: Readonly<KubeObject>): boolean {
   return work.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid) === true;
 }

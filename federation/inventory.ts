@@ -1,4 +1,4 @@
-/** Looks at everything that a member holds: before a deletion that would harm other objects, and for `federation status`. */
+/** Scans all objects in a member, to check that a deletion is safe and for `federation status`. */
 import type { APIGroupList, APIResourceList, CustomResourceDefinition } from "../api/gen/types.ts";
 import { representative } from "../api/custom_resources.ts";
 import { isDeleted } from "../api/meta.ts";
@@ -23,9 +23,9 @@ import { inventoryPage, inventoryRequests } from "./limits.ts";
 import { works } from "./resources.ts";
 import type { Template, TemplateReference } from "./types.ts";
 
-/** An object with the hub's marks that no Work stands for. */
+/** An object that has the hub's labels but no corresponding Work. */
 export interface UnaccountedObject extends TemplateReference {
-  /** The object for which the hub has spared this one. */
+  /** The object that prevented this one's deletion. */
   readonly keptFor?: string;
 }
 
@@ -43,7 +43,7 @@ export class Inventory {
     this.#hubId = hubId;
   }
 
-  /** Finds an object that would be lost with a namespace or a CRD. Rejects unless every kind could be listed. */
+  /** Finds an object that deleting a namespace or CRD would destroy. Rejects if the scan was incomplete. */
   async dependentOf(container: Readonly<Template>): Promise<Template | undefined> {
     if (container.kind === namespaces.kind) {
       const { found, silent } = await this.#kinds();
@@ -64,7 +64,9 @@ export class Inventory {
     return await this.#find(info, {}, (object) => !isDeleted(object));
   }
 
-  /** Finds a workload that refers to a ConfigMap, a Secret or a ServiceAccount. Its pods and ReplicaSets follow it. */
+  /**
+   * Finds a top-level workload that refers to a ConfigMap, Secret or ServiceAccount, ignoring its pods and ReplicaSets.
+   */
   async userOf(dependency: Readonly<Template>): Promise<Template | undefined> {
     const key = templateKey(referenceOf(dependency));
     const isUser = (object: Readonly<Template>) =>
@@ -82,7 +84,7 @@ export class Inventory {
     const list = await hub.list(works, { namespace: executionNamespace(member) });
     const names = new Set(list.items.map(({ metadata }) => metadata?.name));
     const suspects = candidates.filter(({ object }) => !names.has(uniqueName(referenceOf(object))));
-    // An object may have gone with its Work between the two lists.
+    // List again, since an object and its Work may both have been deleted between the two lists.
     const again = await this.#marked([...new Set(suspects.map(({ info }) => info))]);
     const uids = new Set(again.map(({ object }) => object.metadata?.uid));
     return suspects.filter(({ object }) => uids.has(object.metadata?.uid)).map(({ object }) =>
@@ -117,7 +119,9 @@ export class Inventory {
     return undefined;
   }
 
-  /** Discovers one version of each kind that stores objects, except Events. `silent` names the versions that did not answer. */
+  /**
+   * Discovers one version of each stored kind except Events. `silent` lists the group versions whose discovery failed.
+   */
   async #kinds(): Promise<{ found: ResourceInfo[]; silent: string[] }> {
     const { groups } = await this.#discover<APIGroupList>("/apis");
     const remote = groups.flatMap(({ preferredVersion, versions }) => [preferredVersion ?? [], versions].flat());
@@ -125,7 +129,7 @@ export class Inventory {
     const groupVersions = [...new Set(["v1", ...remote.map(({ groupVersion }) => groupVersion)])];
     const lists = await mapLimit(groupVersions, inventoryRequests, async (groupVersion) => {
       const [version = "", group = ""] = groupVersion.split("/").reverse();
-      // Metrics are computed on request, and their servers are often down.
+      // Skip metrics APIs: they store nothing, and their servers are often down.
       if (group.endsWith("metrics.k8s.io")) return [];
       const list = await this.#discover<APIResourceList>(`/${group === "" ? "api" : "apis"}/${groupVersion}`)
         .catch(() => void silent.push(groupVersion));

@@ -3,8 +3,8 @@ export const probePeriodMs = 500;
 /** A member that has not passed a probe for this long is not Ready. It is also the time limit of one probe. */
 export const notReadyMs = 3_000;
 /**
- * Silence after which a policy with `failover.cluster` moves replicas. It exceeds one probe's time limit plus the period, so
- * a probe that was lost in a partition of the hub cannot cause a failover after it.
+ * How long a member must be unresponsive before `failover.cluster` moves its replicas. It exceeds the probe timeout
+ * plus the period, so that one probe lost while the hub was partitioned cannot cause a failover.
  */
 export const failoverMs = 5_000;
 /** The default of `failover.cluster.failbackAfterSeconds`. */
@@ -12,35 +12,35 @@ export const failbackAfterSeconds = 20;
 /** Karmada's defaults: how long replicas are kept while they move, and how long an application may be unhealthy. */
 export const gracePeriodSeconds = 600;
 export const applicationTolerationSeconds = 300;
-/** The longest silence that a member's maintenance Lease excuses. */
+/** The longest downtime that a member's maintenance Lease can announce. */
 export const maxMaintenanceSeconds = 3_600;
-/** A workload that waits for a failover or a failback is looked at again after at least, and at most, so long. */
+/** The minimum and maximum requeue delay for a workload that is waiting for a failover or failback. */
 export const movePollMs = 100;
 export const maxWaitMs = 60_000;
-/** A key whose informer has yet to see the last write, or its first list, is looked at again after this. */
+/** The requeue delay while an informer has not synced or has not seen the last write. */
 export const informerLagMs = 200;
-/** An object that somebody keeps changing in a member is put right at most this often. */
+/** The minimum interval between repairs of an object that keeps drifting in a member. */
 export const driftRepairMs = 1_000;
-/** Changes of a member's nodes and pods are summed up this long after the first. */
+/** How long changes to a member's nodes and pods are batched before its capacity is recomputed. */
 export const summaryDelayMs = 2_000;
-/** Changes of status wait this long, so that those of several members cost one write. */
+/** How long status changes are batched, so that updates from several members need only one write. */
 export const statusDelayMs = 50;
 export const policyStatusDelayMs = 250;
-/** An object that a workload no longer needs stays this long, in case that the workload is only being replaced. */
+/** How long an unneeded dependency is kept, in case its workload is only being replaced. */
 export const dependencyDelayMs = 2_000;
-/** An object that many workloads need follows them after this. */
+/** How long changes are batched for a dependency that many workloads share. */
 export const sharedDependencyDelayMs = 500;
 /** Concurrent reconciliations: of templates on the hub, and of Works for each member. */
 export const templateWorkers = 32;
 export const memberWorkers = 16;
-/** The longest back-off of a key. A member that lacks a namespace or a CRD usually has it a moment later. */
+/** The maximum retry backoff. It is short because a missing namespace or CRD usually appears moments later. */
 export const maxRetryMs = 5_000;
-/** `requiredBy` lists this many workloads, and besides them only those that add a member. */
+/** `requiredBy` lists this many workloads, plus any further ones that add a member. */
 export const maxRequiredBy = 16;
-/** The longest message of a condition, in UTF-8 bytes. Members' errors are cut to it. */
+/** The maximum length of a condition message in UTF-8 bytes. Longer errors from members are truncated. */
 export const maxMessageBytes = 2_048;
-/** Concurrent requests, and objects in one response, while all kinds of a member are listed. */
+/** The request concurrency and page size for scanning all kinds in a member. */
 export const inventoryRequests = 8;
 export const inventoryPage = 500;
-/** Items of any list in a policy. */
+/** The maximum length of any list in a policy. */
 export const maxPolicyItems = 1_000;

@@ -1,4 +1,4 @@
-/** The hub's writes in a member that can destroy something: taking over an object, and deleting one. */
+/** Performs the hub's potentially destructive writes in a member: taking over and deleting objects. */
 import { leases, type ResourceInfo } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { nullIfNotFound, type RestClient } from "../client/mod.ts";
@@ -22,7 +22,7 @@ export class MemberObjects {
     this.#hubId = hubId;
   }
 
-  /** Tells other hubs that the objects with this hub's label are in use. */
+  /** Creates this hub's Lease, which shows other hubs that the objects with its label are still managed. */
   async announce(): Promise<void> {
     const metadata = hubLease(this.#hubId);
     if (await this.#rest.get(leases, metadata.name, metadata.namespace).catch(nullIfNotFound) !== null) return;
@@ -34,7 +34,7 @@ export class MemberObjects {
     return await this.#rest.get<Template>(info, name, namespace).catch(nullIfNotFound) ?? undefined;
   }
 
-  /** Says why the manifest may not replace an object that was not made from its template. Undefined if it may. */
+  /** Returns why the manifest must not overwrite an object from another source, or undefined if it may. */
   async conflictWith(object: Readonly<Template>, manifest: Readonly<Template>): Promise<string | undefined> {
     if (manifest.metadata?.annotations?.[conflictAnnotation] !== "overwrite") {
       return "The member has such an object already, and conflictResolution is not Overwrite";
@@ -49,12 +49,12 @@ export class MemberObjects {
       `If that hub is gone, delete the Lease ${namespace}/${name} in the member`;
   }
 
-  /** Takes back an object that was kept for the sake of another. */
+  /** Adopts an object whose deletion {@linkcode keep} skipped, for a new template. */
   adopt(info: ResourceInfo, object: Readonly<Template>, origin: string | undefined): Promise<Template> {
     return this.#mark(info, object, { annotations: { [keptAnnotation]: null, [templateUidAnnotation]: origin } });
   }
 
-  /** Removes the hub's marks, so that the object is the member's own. */
+  /** Removes the hub's labels and annotations, so that the object is no longer managed. */
   async release(info: ResourceInfo, object: Readonly<Template>): Promise<void> {
     const labels = { [managedLabel]: null, [hubLabel]: null };
     await this.#mark(info, object, { labels, annotations: { [templateUidAnnotation]: null, [keptAnnotation]: null } });

@@ -11,15 +11,12 @@ import { maxMaintenanceSeconds } from "./limits.ts";
 import { whileReady } from "./members.ts";
 import type { PropagationSettings, Template, Work } from "./types.ts";
 
-/** Puts together what a placement needs to know of the members. It remembers what only a leader's own clock can tell. */
+/** Builds the member views that a placement needs, and tracks the durations that only the leader can measure. */
 export class MemberViews {
   readonly #hub: Hub;
-  /** The silence that each member's maintenance Lease announced when it was last seen. */
+  /** The downtime announced by each member's maintenance Lease, as last seen. */
   readonly #excusedMs = new Map<string, number>();
-  /**
-   * The time since which a workload is unhealthy, by template key and member. Only policies with an application
-   * failover need it.
-   */
+  /** When each workload became unhealthy, by template key and member. Tracked only for application failover. */
   readonly #unhealthySince = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(hub: Hub) {
@@ -37,7 +34,7 @@ export class MemberViews {
     hub.members.subscribe({ removed: (member) => void this.#excusedMs.delete(member.name) });
   }
 
-  /** Sorted by name. @param works of the template, by member */
+  /** Returns a view of each member, sorted by name. @param works the template's Works, by member */
   of(
     key: string,
     template: Readonly<Template>,

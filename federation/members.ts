@@ -22,7 +22,7 @@ import { probe, type ProbeFailure } from "./probe.ts";
 import { clusters } from "./resources.ts";
 import type { Cluster, MemberCredentials } from "./types.ts";
 
-/** It lives as long as its Cluster. When the credentials change, `rest` and `transport` use the new ones. */
+/** A member cluster. It lives as long as its Cluster object; `rest` and `transport` pick up new credentials. */
 export interface Member {
   readonly name: string;
   readonly cluster: Readonly<Cluster>;
@@ -31,7 +31,7 @@ export interface Member {
   readonly isReady: boolean;
   /** Why the last probe failed; undefined if it succeeded, or none has ended yet. */
   readonly failure: ProbeFailure | undefined;
-  /** Whether a probe of this leader has succeeded. Until then `isReady` repeats the Cluster's status. */
+  /** Whether any of this leader's probes has succeeded. Until then, `isReady` comes from the Cluster's status. */
   readonly wasHeard: boolean;
   /** Calls `listener` whenever `isReady`, `failure` or `wasHeard` changes. */
   subscribeReadiness(listener: (isReady: boolean) => void): void;
@@ -49,7 +49,7 @@ export interface Members {
   readonly liveness: Pick<Liveness, "hasQuorum" | "readyMs" | "silentMs">;
   list(): Member[];
   get(name: string): Member | undefined;
-  /** Members that are known already are replayed as added. `removed` means that it has left, and not that the hub stops. */
+  /** Existing members are replayed through `added`. `removed` is called when a member leaves, not on shutdown. */
   subscribe(handlers: MemberHandlers): void;
 }
 
@@ -99,8 +99,8 @@ export function startMembers(hub: RestClient, scope: Scope, deps: FederationDeps
 }
 
 /**
- * Calls `start` whenever a member becomes Ready, with a scope that stops when it no longer is. Fresh informers see a member
- * that returns at once, where old ones would first wait out their back-off.
+ * Calls `start` whenever a member becomes Ready, with a scope that stops when it becomes not Ready. New informers
+ * reconnect to a recovered member immediately, whereas old ones would still be backing off.
  */
 export function whileReady(
   { members, scope, deps }: {
@@ -140,7 +140,7 @@ class Connection implements Member {
   readonly #closed = new AbortController();
   #credentials: MemberCredentials | undefined;
   #requests: ClosableTransport | undefined;
-  /** Probes have their own connection: they do not wait behind requests, and it is replaced after each failure. */
+  /** Probes use a separate connection, so that they never queue behind requests. It is replaced after each failure. */
   #probes: ClosableTransport | undefined;
   #expiry: { cancel(): void } | undefined;
 
@@ -204,7 +204,7 @@ class Connection implements Member {
   #expireLater(): void {
     this.#expiry?.cancel();
     this.#expiry = this.#deps.timers.schedule(notReadyMs, () => {
-      // Requests and watches on a dead connection would wait for their own, longer time limits.
+      // Close the connection, or its requests and watches would hang until their own, longer timeouts.
       this.#requests?.close();
       this.#requests = undefined;
       this.#publish(false, this.failure, this.wasHeard);

@@ -6,7 +6,7 @@ interface Write {
   readonly version: string;
 }
 
-/** Remembers, by template key, the writes that an informer may not have seen yet. */
+/** Tracks, by template key, the hub's writes that its informers may not have seen yet. */
 export class OwnWrites {
   readonly #byKey = new Map<string, Write[]>();
 
@@ -29,7 +29,7 @@ export class OwnWrites {
   }
 }
 
-/** Like `Promise.all`, but rejects only when all have settled: a key's writes must not overlap its next reconciliation. */
+/** Like `Promise.all`, but waits for all promises before rejecting, so that no write overlaps the next reconcile. */
 export async function allSettled<T extends readonly unknown[]>(
   promises: T,
 ): Promise<{ -readonly [K in keyof T]: Awaited<T[K]> }> {

@@ -12,21 +12,24 @@ import type { PropagationPolicy, ResourceSelector } from "./types.ts";
 
 type Problem = Pick<NewCondition, "reason" | "message">;
 
-/** A template's problems, by the type of the policy's condition. */
+/** A template's problems, keyed by the policy condition type that reports them. */
 export interface Problems {
   readonly Scheduled?: Problem | undefined;
   readonly Applied?: Problem | undefined;
 }
 
-const fine = { Scheduled: "Every selected object has its members", Applied: "No member has refused an object" };
+const successMessages = {
+  Scheduled: "Every selected object has its members",
+  Applied: "No member has refused an object",
+};
 
-/** Says in each policy's conditions why it cannot be met. Karmada says so only in the bindings. */
+/** Reports placement and apply failures in each policy's conditions. Karmada reports them only in bindings. */
 export class PolicyStatuses {
   readonly #hub: Hub;
   readonly #queue: WorkQueue<string>;
   /** The problems by policy key and template key. Only templates that have one are listed. */
   readonly #problems = new Map<string, Map<string, Problems>>();
-  /** The inverse: by template key, the key of the policy that lists it. */
+  /** The reverse index of `#problems`: the policy key for each template key. */
   readonly #listedIn = new Map<string, string>();
 
   constructor(hub: Hub) {
@@ -60,7 +63,7 @@ export class PolicyStatuses {
       const problem = this.#firstProblem(key, type) ??
         (type === "Scheduled" ? this.#selectorProblem(policy) : undefined);
       return problem === undefined
-        ? { type, status: "True", reason: "Success", message: fine[type] }
+        ? { type, status: "True", reason: "Success", message: successMessages[type] }
         : { type, status: "False", reason: problem.reason, message: clipUtf8(problem.message, maxMessageBytes) };
     });
     const conditions = setConditions(policy.status?.conditions, updates, deps.clock.now())
@@ -69,7 +72,7 @@ export class PolicyStatuses {
     await client.update(policies.info(policy.metadata?.namespace), { ...policy, status: { conditions } }, "status");
   }
 
-  /** The same one whatever the order of the reports, so that the status does not flicker. */
+  /** Returns the problem with the lowest template key, so that the status does not depend on report order. */
   #firstProblem(key: string, type: keyof Problems): Problem | undefined {
     const listed = [...this.#problems.get(key) ?? []].filter(([, problems]) => problems[type] !== undefined);
     if (listed.length === 0) return undefined;

@@ -11,7 +11,7 @@ export interface ProbeFailure {
   readonly message: string;
 }
 
-/** Asks a member's `/readyz`. Resolves with undefined if it is ready. */
+/** Probes a member's `/readyz`. Resolves with undefined if it is ready. */
 export async function probe(transport: Transport, timers: Timers): Promise<ProbeFailure | undefined> {
   using limit = abortAfter(timers, notReadyMs, () => new Error(`no response within ${notReadyMs / 1000} s`));
   try {

@@ -1,4 +1,4 @@
-/** Runs the reconciliation of templates, and decides which changes call for it. */
+/** Starts the template reconciler, and the event handlers that enqueue templates. */
 import { equalJson } from "../api/json_value.ts";
 import { onChange } from "./context.ts";
 import { containerKeys, dependencyKeysOf, templateKeyOf } from "./core/binding.ts";
@@ -14,7 +14,7 @@ export function startPropagation(hub: Hub): void {
   const queue = hub.scope.queue(templateWorkers, (key) => reconciler.reconcile(key));
   const reconciler: TemplateReconciler = new TemplateReconciler(hub, (key, delayMs) => queue.addAfter(key, delayMs));
 
-  /** Workloads come first: a failover should not wait behind thousands of ConfigMaps. */
+  /** Enqueues workloads first, so that a failover does not wait behind thousands of ConfigMaps. */
   function enqueueBindings(filter: (binding: Readonly<ResourceBinding>) => boolean = () => true): void {
     const isWorkload = ({ spec }: Readonly<ResourceBinding>) => Number(spec.replicas !== undefined);
     for (const binding of bindings.list().filter(filter).sort((a, b) => isWorkload(b) - isWorkload(a))) {
@@ -67,7 +67,7 @@ export function startPropagation(hub: Hub): void {
     const [before = [], after = []] = [old, binding].map((each) => each && dependencyKeysOf(each));
     if (old?.metadata?.generation === binding?.metadata?.generation && equalJson(before, after)) return;
     for (const key of after) {
-      // Reconciling what thousands of workloads share reads all their bindings.
+      // Batch changes to a widely shared dependency, since reconciling it reads all its dependents' bindings.
       const isShared = (bindings.byIndex("template", key)[0]?.spec.requiredBy?.length ?? 0) >= maxRequiredBy;
       queue.addAfter(key, isShared ? sharedDependencyDelayMs : 0);
     }

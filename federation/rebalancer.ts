@@ -1,4 +1,4 @@
-/** WorkloadRebalancers: each asks once for a fresh placement of the workloads that it lists. */
+/** Handles WorkloadRebalancers, each of which triggers one fresh placement of the workloads that it lists. */
 import { equalJson } from "../api/json_value.ts";
 import { formatTime, parseTime } from "../api/time.ts";
 import { omitUndefined } from "../base/objects.ts";

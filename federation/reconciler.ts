@@ -1,4 +1,4 @@
-/** Takes one template through its policy to its binding, its Works and its status. */
+/** A template being reconciled, with its binding, Works and policy. */
 import { isDeleted } from "../api/meta.ts";
 import { utf8 } from "../base/bytes.ts";
 import { crc32c } from "../base/crc32c.ts";
@@ -22,13 +22,13 @@ import { Withdrawal } from "./withdrawal.ts";
 import { WorkWriter } from "./work_writer.ts";
 
 interface Subject extends Bound {
-  /** The Works that were made from this very template, by member. */
+  /** The Works created from this template (matched by UID), by member. */
   readonly works: ReadonlyMap<string, Readonly<Work>>;
   readonly policy: Readonly<PropagationPolicy> | undefined;
 }
 
 export class TemplateReconciler {
-  /** The keys that wait for capacity. */
+  /** The template keys that are waiting for member capacity. */
   readonly lackingRoom: Set<string> = new Set();
   readonly #hub: Hub;
   readonly #requeue: (key: string, delayMs: number) => void;
@@ -135,7 +135,7 @@ export class TemplateReconciler {
     const destinations = destinationsOf(binding.spec).flatMap((name) => members.get(name) ?? []);
     const surplus = works.filter((work) => !destinations.some(({ name }) => name === memberOf(work)));
     const preserves = binding.spec.preserveResourcesOnDeletion === true;
-    // A Work that cannot be written holds up no other member's.
+    // A failed write of one member's Work does not block the others.
     const [statuses] = await allSettled(
       [
         allSettled(
@@ -150,7 +150,7 @@ export class TemplateReconciler {
       Scheduled: decision?.refusal,
       Applied: failed && { reason: "AppliedFailed", message: `${failed.clusterName}: ${failed.appliedMessage}` },
     });
-    // Each write brings the key back, and the status is worth writing only then.
+    // Each write requeues the key, so defer the status until a pass makes no writes.
     if (this.#writes.has(key)) return;
     const { placement = {}, clusters = [] } = binding.spec;
     const term = currentTerm({ settings: binding.spec, members: destinations }, clusters);

@@ -16,7 +16,7 @@ import type { Kind, Template } from "./types.ts";
 
 export class StatusWriter {
   readonly #hub: Hub;
-  /** Index `owner`, by uid. */
+  /** Summary ReplicaSets, with an `owner` index by UID. */
   readonly #summaries: Informer<ReplicaSet>;
 
   constructor(hub: Hub) {
@@ -35,7 +35,7 @@ export class StatusWriter {
     const now = deps.clock.now();
     const { placement = {}, replicas, clusters = [] } = binding.spec;
     const targets = clusters.length > 0 ? clusters.map(({ name }) => name) : destinationsOf(binding.spec);
-    // A silent member's last report of its replicas may no longer be true. A Job's counts stay true.
+    // An unresponsive member's replica counts may be stale, so they are dropped. A Job's counts remain valid.
     const isVolatile = kind.scale !== undefined && kind.info.kind !== "Job";
     const statuses = input.members.map(({ status, ...rest }) =>
       isVolatile && members.get(rest.clusterName)?.isReady !== true
@@ -56,12 +56,12 @@ export class StatusWriter {
     const status = aggregate({ kind, template, reports, isDivided: isDivided(placement, replicas), isScheduled, now });
     if (status === undefined) return;
     if (kind.info === deployments && isHelmRelease(template)) await this.#summarize(template, status);
-    // The apiserver drops fields that are zero.
+    // Compare loosely, because the apiserver drops zero-valued fields.
     if (includesFields(template["status"], status) && includesFields(status, template["status"] ?? {})) return;
     await client.update(kind.info, { ...template, status }, "status");
   }
 
-  /** Helm 3 waits for a Deployment's newest ReplicaSet, so the hub keeps one that stands for those in the members. */
+  /** Maintains a summary ReplicaSet on the hub, because Helm 3 waits for a Deployment's newest ReplicaSet. */
   async #summarize(deployment: Readonly<Template>, status: Json): Promise<void> {
     const { client } = this.#hub;
     const { metadata: { namespace = "", name = "", uid = "", generation } = {}, spec } = deployment as Deployment;

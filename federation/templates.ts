@@ -11,21 +11,21 @@ import type { Kind, Template } from "./types.ts";
 
 export interface Watched {
   readonly kind: Kind;
-  /** Index `namespace`. */
+  /** Has a `namespace` index. */
   readonly informer: Informer<Template>;
 }
 
-/** The hub's objects of every kind that is asked for. Kinds are named by `kindKey`. */
+/** Watches the hub's objects, starting an informer for each kind on demand. Kinds are identified by `kindKey`. */
 export class Templates {
   readonly synced: Promise<void>;
   readonly #scope: Scope;
   readonly #client: RestClient;
-  /** A Service's managed fields tell the ports that a user chose from those that the hub allotted. */
+  /** A client that keeps managedFields, which distinguish a Service's user-set ports from hub-allocated ones. */
   readonly #managedClient: RestClient;
   readonly #definitions: Informer<CustomResourceDefinition>;
   /** Undefined for a kind that the hub does not serve at the moment. */
   readonly #watched = new Map<string, Watched | undefined>();
-  /** The UID of each template whose deletion a watch has shown, by template key. */
+  /** The UIDs of templates whose deletion was observed by a watch, by template key. */
   readonly #deleted = new Map<string, string | undefined>();
   readonly #listeners: ((key: string) => void)[] = [];
   readonly #kindListeners: (() => void)[] = [];
@@ -48,7 +48,7 @@ export class Templates {
     this.#listeners.push(listener);
   }
 
-  /** Calls `listener` when a kind that was asked for is defined, redefined or removed. */
+  /** Calls `listener` when the CRD of a watched kind is created, changed or deleted. */
   subscribeKinds(listener: () => void): void {
     this.#kindListeners.push(listener);
   }
@@ -59,7 +59,7 @@ export class Templates {
     return this.#watched.get(key);
   }
 
-  /** Whether a watch has shown that the template was deleted at once, which rules out `--cascade=orphan`. */
+  /** Returns whether a watch saw the template deleted without finalizers, which rules out `--cascade=orphan`. */
   sawDeleted(key: string, uid: string): boolean {
     return this.#deleted.get(key) === uid;
   }
@@ -100,7 +100,7 @@ export class Templates {
     );
     informer.subscribe({
       deleted: (object) => {
-        // An object that is merely missing from a new list has an older resourceVersion than the informer.
+        // Ignore deletions inferred from a relist, whose resourceVersion is older than the informer's.
         if (isDeleted(object) || object.metadata?.resourceVersion !== informer.resourceVersion) return;
         this.#deleted.set(templateKey(referenceOf(object)), object.metadata?.uid);
       },

@@ -85,7 +85,7 @@ export type PurgeMode = "Directly" | "Gracefully" | "Never";
 export interface Failover {
   cluster?: {
     purgeMode?: PurgeMode;
-    /** Extension: StatefulSets, and workloads with claims, move too. */
+    /** Extension: also fail over StatefulSets and workloads with PVCs. */
     moveStateful?: boolean;
     /** Extension: false leaves replicas where a failover put them. */
     failback?: boolean;
@@ -155,7 +155,7 @@ export interface OverrideRule {
   overriders?: Overriders;
 }
 
-/** An OverridePolicy or, without a namespace, a ClusterOverridePolicy. The spec itself is a rule in the older form. */
+/** An OverridePolicy or, without a namespace, a ClusterOverridePolicy. The legacy form puts one rule in the spec. */
 export interface OverridePolicy extends KubeObject {
   spec: OverrideRule & { resourceSelectors?: ResourceSelector[]; overrideRules?: OverrideRule[] };
 }
@@ -173,7 +173,7 @@ export interface TargetCluster {
   replicas?: number;
 }
 
-/** Replicas that a member keeps, or must first give up, while they move to other members. */
+/** Tracks replicas that are moving off a member. The purge mode decides when the old ones are removed. */
 export interface EvictionTask {
   fromCluster: string;
   replicas?: number;
@@ -187,13 +187,13 @@ export interface EvictionTask {
   suppressDeletion?: boolean;
 }
 
-/** Where a template is, and where it is going. */
+/** A template's assignment to members, including moves in progress. */
 export interface Assignment {
   clusters?: TargetCluster[];
   gracefulEvictionTasks?: EvictionTask[];
-  /** Extension: members that the policy still names, and that keep the object with no replicas. */
+  /** Extension: members that still match the policy and keep the object at zero replicas. */
   retainedClusters?: string[];
-  /** Extension: the members that would have it if all were healthy. Set while a failback is outstanding. */
+  /** Extension: the members that would be chosen if all were healthy. Set while a failback is pending. */
   homeClusters?: string[];
 }
 
@@ -233,7 +233,7 @@ export interface ResourceBinding extends KubeObject {
   };
 }
 
-/** An object of any kind, as the hub has it or as a member gets it. */
+/** An object of any kind, either on the hub or rendered for a member. */
 export interface Template extends KubeObject {
   [field: string]: unknown;
 }
@@ -243,7 +243,7 @@ export interface Kind {
   readonly info: ResourceInfo;
   readonly isCustom: boolean;
   readonly definition?: DefinitionReference;
-  /** The paths of the wanted and of the observed number of replicas, for a kind whose replicas can be divided. */
+  /** The paths of the desired and observed replica counts, for kinds whose replicas can be divided. */
   readonly scale?: { readonly spec: readonly string[]; readonly status: readonly string[] };
 }
 
@@ -257,7 +257,7 @@ export interface Work extends KubeObject {
     preserveResourcesOnDeletion?: boolean;
     /** Extension: the member's share of the replicas, before overrides. */
     replicas?: number;
-    /** Extension: the object is to be deleted from the member, and then the Work. */
+    /** Extension: tells the executor to delete the object from the member and then delete the Work. */
     removing?: boolean;
   };
   status?: WorkStatus;

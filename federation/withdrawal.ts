@@ -1,4 +1,4 @@
-/** Takes a template that is gone out of the members, or leaves it to them. */
+/** Handles a deleted template by deleting its copies from the members, or releasing them. */
 import type { BindingWriter } from "./binding_writer.ts";
 import { claimKeyOf } from "./core/binding.ts";
 import { definitionNameOf, manifestOf, originOf } from "./core/render.ts";
@@ -46,7 +46,7 @@ export class Withdrawal {
   }
 
   async #withdraw(uid: string, { key, bindings: [cached], works }: Remains): Promise<void> {
-    // The binding of a CRD is the witness for its custom resources too.
+    // Keep a CRD's binding while its custom resources have bindings, since it records their deletion too.
     if (this.#hub.bindings.byIndex("definition", uid).length > 0) return;
     const binding = cached && await this.#intents.liveBinding(cached);
     if (works.length > 0) {
@@ -54,11 +54,11 @@ export class Withdrawal {
       const removal = intended === "delete" && this.#preserves(binding, works) ? "release" : intended;
       await this.#works.remove(key, works, removal, { isTemplateGone: true });
     }
-    // The binding goes last, so that a hub that is killed here decides the same again.
+    // Drop the binding last, so that a hub that crashes here makes the same decision after restarting.
     if (binding !== undefined) await this.#bindings.drop(key, binding);
   }
 
-  /** The policy counts too, since it may have been edited just before the deletion. */
+  /** Returns whether to preserve the copies. Also checks the policy, which may have been edited just before. */
   #preserves(binding: Readonly<ResourceBinding> | undefined, works: readonly Readonly<Work>[]): boolean {
     const policy = binding && this.#hub.policies.get(claimKeyOf(binding) ?? "");
     return [binding, policy, ...works].some((each) => each?.spec.preserveResourcesOnDeletion === true);

@@ -1,4 +1,4 @@
-/** Writes Works: the manifest for each member, and the mark that has a member's object deleted. */
+/** Creates and updates each member's Work, and marks Works for removal. */
 import { equalJson } from "../api/json_value.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { nullIfNotFound } from "../client/mod.ts";
@@ -17,8 +17,8 @@ import { works } from "./resources.ts";
 import type { MemberStatus, ResourceBinding, Work } from "./types.ts";
 
 /**
- * The fate of a member's object. `delete` and `release` need a user's intent. `release` removes the hub's marks from the object.
- * `forget` leaves it as it is, so that `federation status` reports it.
+ * The action on a member's object. `release` removes the hub's labels from it. `forget` leaves it untouched, so that
+ * `federation status` reports it. `delete` and `release` require evidence of a user's intent.
  */
 export type Removal = "delete" | "release" | "forget";
 
@@ -31,7 +31,7 @@ export class WorkWriter {
     this.#writes = writes;
   }
 
-  /** Brings the member's Work up to date. Resolves with what the member has reported on the newest template. */
+  /** Updates the member's Work. Resolves with the member's status for the latest template. */
   async dispatch(
     { key, kind, template, binding }: Bound & { readonly binding: Readonly<ResourceBinding> },
     { name, cluster }: Member,
@@ -43,7 +43,7 @@ export class WorkWriter {
     const status = work && memberStatus(work).status;
     const pending: MemberStatus = omitUndefined({ clusterName: name, applied: false, health: "Unknown", status });
     if (work?.spec.removing === true && originOf(manifestOf(work)) !== template.metadata?.uid) {
-      // The template was deleted and created again, and so is the member's object: its fields may be immutable.
+      // The template was recreated, so recreate the member's object too, since it may have immutable fields.
       await this.remove(key, [work], "delete");
       return { clusterName: name, applied: false, health: "Unknown" };
     }
@@ -67,7 +67,7 @@ export class WorkWriter {
     const isRequired = binding.spec.requiredBy?.some(({ clusters }) => clusters.some((each) => each.name === name));
     if (!hasPolicy && !isRequired) {
       if (isOwn && work.spec.removing !== true) return pending;
-      // No change may reach the member, but the Work has to account for its object.
+      // Without a policy, changes must not reach the member, but a suspended Work still tracks its object.
       spec = { ...spec, suspendDispatching: true };
     }
 
@@ -85,7 +85,7 @@ export class WorkWriter {
     return pending;
   }
 
-  /** Marks Works for their executors, which deal with the member's object and then delete the Work. The mark can be taken back. */
+  /** Marks Works as `removing`, which is reversible. Executors then remove the member's object and delete the Work. */
   async remove(
     key: string,
     surplus: readonly Readonly<Work>[],
@@ -106,7 +106,7 @@ export class WorkWriter {
         removing: true,
         ...(removal === "release" && { preserveResourcesOnDeletion: true }),
       };
-      // A dependency that is deleted on the hub goes, whatever still uses it.
+      // A dependency that was deleted on the hub is deleted in the member even if it is still in use.
       const metadata = { ...work.metadata, ...(isTemplateGone && { annotations: workAnnotations(work, false) }) };
       this.#writes.note(key, informer, await client.update(works, { ...work, metadata, spec }));
     }));

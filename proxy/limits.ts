@@ -1,49 +1,49 @@
-/** Every bound of the proxy. */
+/** The proxy's limits and timeouts. */
 
-/** Services that the table holds; more are left out, with a line in the log. */
+/** The maximum number of Services. Further ones are skipped with a warning. */
 export const maxServices = 10_000;
-/** Connections that one proxy carries at once; beyond them new ones are closed. */
+/** The maximum number of concurrent connections per proxy. Further ones are closed. */
 export const maxConnections = 20_000;
-/** Each direction's copy buffer. 256 KiB measured best on loopback; half of it costs little and is two a connection. */
+/** The copy buffer size per direction. 256 KiB was fastest on loopback, but each connection needs two buffers. */
 export const spliceBufferBytes = 64 * 1024;
 /** How long an endpoint may take to accept before another is tried. */
 export const dialTimeoutMs = 2_000;
-/** Endpoints tried for one connection. */
+/** The maximum number of endpoints tried for one connection. */
 export const maxDialTries = 4;
-/** Clients remembered for session affinity, per service port. */
+/** The maximum number of session affinity entries. */
 export const maxAffinityEntries = 10_000;
-/** Slice changes that come within this time make one new table. */
+/** EndpointSlice changes within this window are batched into one table update. */
 export const coalesceMs = 5;
-/** Ports below 1024 are served here above when the process may not bind them. */
+/** The offset added to a port below 1024 if the process is not allowed to bind it. */
 export const lowPortOffset = 20_000;
-/** Between tries to bind an address that is in use by somebody else. */
+/** The interval between attempts to bind an address that another program is using. */
 export const bindRetryMs = 5_000;
-/** UDP clients that one proxy serves at once, a socket each; beyond them the one idle for longest is forgotten. */
+/** The maximum number of UDP flows per proxy, each with its own socket. The least recently used is evicted. */
 export const maxFlows = 1_000;
-/** A UDP client that is silent, and gets no answer, for so long is forgotten. Linux's nf_conntrack_udp_timeout. */
+/** A UDP flow expires after this long without traffic. Matches Linux's nf_conntrack_udp_timeout. */
 export const flowIdleMs = 30_000;
-/** A question whose endpoint has gone is asked again within this time: so long resolvers wait for an answer. */
+/** The maximum age of a DNS query that is resent when its endpoint is removed. Matches resolvers' timeout. */
 export const questionMs = 5_000;
-/** Resolvers ask for addresses of both families at once. A client that sends more has no question, but a stream. */
+/** Resolvers send A and AAAA queries together. A client that sends more is treated as a stream, and not resent. */
 export const maxQuestions = 2;
-/** Datagrams of a new client that wait for its socket; later ones are dropped. */
+/** The number of datagrams queued while a new flow's socket opens. Further ones are dropped. */
 export const maxEarlyDatagrams = 16;
-/** Between tries to bind a UDP address that another proxy has: how long a dead proxy's addresses stay unserved. */
+/** The interval between attempts to bind an address that another proxy holds, which bounds the failover time. */
 export const electionRetryMs = 500;
-/** A TCP client that policies keep from all endpoints is judged once more after this, as its repeated SYN would be. */
+/** A TCP client denied by policy is checked once more after this delay, like a retransmitted SYN. */
 export const deniedRetryMs = 1_000;
-/** So many wait for that at once; more are closed, and take no connection slot from clients that are let through. */
+/** The maximum number of denied clients waiting for a recheck, so that they cannot use up the connection slots. */
 export const maxDeniedWaiting = 1_000;
-/** Denied datagrams for this port wait too, as many and up to this size: resolvers ask again only after seconds. */
+/** Denied datagrams to this port, up to the size below, are rechecked too, since resolvers take seconds to retry. */
 export const dnsPort = 53;
 export const maxDeniedBytes = 512;
-/** Changes of policies, pods and namespaces that come within this time make one new set of rules. */
+/** Changes to policies, pods and namespaces within this window are batched into one rule update. */
 export const policyCoalesceMs = 10;
-/** Between looks whether the kernel's tables have lost their writer, or their rules. */
+/** The interval between checks that the nftables tables still have a writer and their rules. */
 export const kernelCheckMs = 500;
-/** Between tries to write tables that the kernel has refused. */
+/** The retry delay after the kernel rejects a table. */
 export const kernelRetryMs = 5_000;
-/** Between looks which workers and machines there are. */
+/** The interval for polling the list of workers and machines. */
 export const machineCheckMs = 1_000;
-/** Empty maps that the kernel keeps, a lookup each: a rolling update goes back and forth between a few sizes. */
+/** The number of empty maps to keep, at one lookup each, since a rolling update alternates between a few sizes. */
 export const maxUnusedMaps = 8;

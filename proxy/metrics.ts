@@ -4,18 +4,18 @@ import { exponentialBuckets } from "../platform/metrics.ts";
 export interface ProxyMetrics {
   serviceChanged(): void;
   endpointsChanged(): void;
-  /** A table will be built soon. */
+  /** Records that a sync was requested. */
   queued(): void;
-  /** A table is being built from all changes so far; call the result when it is in force. */
+  /** Records the start of a sync. Call the returned function when the new table is in effect. */
   syncs(): () => void;
 }
 
-/** Every table is of IPv4. */
+/** The proxy supports only IPv4. */
 const family = { ip_family: "IPv4" };
 
 /**
- * kube-proxy's metrics, by its names, labels and bounds, as far as they are true of every
- * mode. network_programming_duration_seconds is not there: no controller says when the change that it counts from was.
+ * Registers the mode-independent kube-proxy metrics, with the same names, labels and buckets.
+ * network_programming_duration_seconds is omitted, because no controller records the trigger time that it needs.
  */
 export function proxyMetrics(metrics: Metrics, clock: Clock): ProxyMetrics {
   const name = (rest: string) => `kubeproxy_sync_proxy_rules_${rest}`;
@@ -45,7 +45,7 @@ export function proxyMetrics(metrics: Metrics, clock: Clock): ProxyMetrics {
   };
 }
 
-/** Changes of one kind: all that were, and those that no table has yet. */
+/** Registers the total and pending change metrics for one kind of object. */
 function changes(metrics: Metrics, name: string, what: string): { add(): void; taken(): void } {
   const total = metrics.counter(`${name}_total`, `Changes of ${what}.`);
   const pending = metrics.gauge(`${name}_pending`, `Changes of ${what} that the table does not have yet.`);

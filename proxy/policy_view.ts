@@ -10,9 +10,9 @@ import { compilePolicies, type Policies } from "./core/policies.ts";
 import * as limits from "./limits.ts";
 import { onChange, slimMetadata, type ViewDeps } from "./watching.ts";
 
-/** The cluster's NetworkPolicies, compiled. Pods and namespaces are watched from the first policy on: most clusters have none. */
+/** Watches and compiles NetworkPolicies. Pods and namespaces are watched only once a policy exists. */
 export class PolicyView {
-  /** Null: there are none. */
+  /** Null if there are no policies. */
   current: Policies | null = null;
   readonly #policies: Informer<NetworkPolicy & KubeObject>;
   readonly #pods: Informer<Pod & KubeObject>;
@@ -54,7 +54,9 @@ export class PolicyView {
     );
   }
 
-  /** Resolves when `current` is made of all facts; or when they may not be read, which is reported: Services do not wait for that. */
+  /**
+   * Resolves once `current` is complete. If listing is forbidden, reports that and resolves, so Services still work.
+   */
   async start(report: (problem: string) => void): Promise<void> {
     const { client, log } = this.#deps;
     this.#policies.start();

@@ -28,11 +28,11 @@ import { onChange } from "./watching.ts";
 
 export interface ProxyConfig {
   readonly nodeName: string;
-  /** Where node ports are served. Absent: nowhere. */
+  /** The address on which node ports are served. If absent, they are not served. */
   readonly nodeAddress?: string;
-  /** Absent: all is on the loopback. */
+  /** Defaults to the loopback network. */
   readonly network?: NodeNetwork;
-  /** Addresses of simulated pods: nothing is sent there. */
+  /** The range of simulated pod addresses, to which no traffic is ever sent. */
   readonly simulatedCidr?: string;
   readonly timers: { readonly coalesceMs?: number };
 }
@@ -41,9 +41,9 @@ export type ProxyDeps =
   & Pick<Platform, "clock" | "timers" | "random" | "network" | "log" | "metrics">
   & {
     readonly client: RestClient;
-    /** Reads the node's own pods, whose `hostPort`s are served then. Absent: none are. */
+    /** The client for reading this node's pods, to serve their `hostPort`s. If absent, host ports are not served. */
     readonly podClient?: RestClient;
-    /** Absent: no NetworkPolicy is enforced, and the proxy carries all connections itself. */
+    /** If absent, NetworkPolicies are not enforced and all connections are proxied in userspace. */
     readonly kernel?: Kernel;
   };
 
@@ -54,11 +54,11 @@ export interface Kernel {
   readonly ranges: PodRanges;
   readonly open: () => Promise<NetfilterSocket>;
   readonly readMachine: () => Promise<Machine>;
-  /** Reports a problem to the user; "" says that everything works again. */
+  /** Reports a problem to the user. An empty string clears it. */
   readonly report: (problem: string) => void;
 }
 
-/** Makes Services reachable, and pods as reachable as NetworkPolicies say. What it wrote into the kernel stays when it stops. */
+/** Starts the proxy, which serves Services and enforces NetworkPolicies. Its kernel rules remain after it stops. */
 export function startProxy(config: ProxyConfig, deps: ProxyDeps): Component {
   const proxy = new ServiceProxy(config, deps);
   return { ready: proxy.start(), stop: () => proxy.stop() };
@@ -67,14 +67,14 @@ export function startProxy(config: ProxyConfig, deps: ProxyDeps): Component {
 class ServiceProxy {
   readonly #config: ProxyConfig;
   readonly #deps: ProxyDeps;
-  readonly #shown: ProxyMetrics;
+  readonly #proxyMetrics: ProxyMetrics;
   readonly #services: ServiceView;
   readonly #policies: PolicyView | null;
   readonly #ownPods: Informer<Pod & KubeObject> | null;
   readonly #dataplanes: readonly [UserspaceDataplane, DatagramDataplane];
   readonly #healthPorts: HealthPorts | null;
   readonly #share: ReturnType<typeof sharing> | null;
-  /** These three by Service. */
+  /** These three maps are keyed by Service. */
   readonly #routeCounts = new Map<string, number>();
   readonly #carried = new Map<string, readonly Route[]>();
   readonly #checks = new Map<string, HealthCheck>();
@@ -97,13 +97,13 @@ class ServiceProxy {
     this.#config = config;
     this.#deps = deps;
     this.#routeContext = { zones: new Map(), isSimulated, isGivenOut: (ip) => node.listenPort(ip, 0) !== null };
-    this.#shown = proxyMetrics(metrics, deps.clock);
-    this.#services = new ServiceView(changed, this.#shown, deps);
+    this.#proxyMetrics = proxyMetrics(metrics, deps.clock);
+    this.#services = new ServiceView(changed, this.#proxyMetrics, deps);
     this.#policies = kernel === undefined ? null : new PolicyView(isSimulated, changed, deps);
     this.#share = kernel?.mode === "nft" ? sharing(kernel.ranges) : null;
     const own = nodeAddress === undefined ? null : { name: nodeName, address: nodeAddress };
     const permits: Permits = (connection) => this.#permits?.(connection) ?? true;
-    // The kernel would choose the other cluster's own node address, which that cluster's NetworkPolicies always allow.
+    // Set the source explicitly: the kernel would pick the other cluster's node IP, which bypasses its policies.
     const sourceFor = (ip: string) => inRanges(this.#machine.linkedClusters ?? [])(ip) ? nodeAddress : undefined;
     this.#dataplanes = [
       new UserspaceDataplane(own, { ...deps, node, permits, sourceFor, streams: network.streams }),
@@ -127,7 +127,7 @@ class ServiceProxy {
   async start(): Promise<void> {
     this.#ownPods?.start();
     const policies = this.#policies?.start((problem) => this.#deps.kernel?.report(problem));
-    // A table made of half the facts would send connections nowhere, or where they may not go: the first one waits for all.
+    // Wait for all inputs before the first sync, since a partial table would drop or wrongly allow connections.
     await Promise.all([this.#services.start(), policies, this.#ownPods?.synced, this.#openKernel()]);
     await this.#sync();
   }
@@ -144,7 +144,7 @@ class ServiceProxy {
   async #openKernel(): Promise<void> {
     const { kernel } = this.#deps;
     if (kernel === undefined) return;
-    // Loaded when needed: it is Linux's alone.
+    // Imported lazily because it is Linux-only.
     const { KernelWriter } = await import("./kernel/writer.ts");
     this.#machine = await kernel.readMachine();
     const socket = await kernel.open().catch((error) => toError(error));
@@ -170,8 +170,8 @@ class ServiceProxy {
   #changed(): void {
     if (this.#state !== "idle") return;
     this.#state = "queued";
-    this.#shown.queued();
-    // The kernel is told of differences alone: there is little to save by waiting for more.
+    this.#proxyMetrics.queued();
+    // Kernel updates are incremental, so batching would save little.
     const waitMs = this.#config.timers.coalesceMs ?? (this.#share === null ? limits.coalesceMs : 0);
     this.#syncTimer = this.#deps.timers.schedule(waitMs, () => {
       this.#sync().catch((error) => this.#deps.log.error("failed to sync proxy rules", { error: String(error) }));
@@ -181,7 +181,7 @@ class ServiceProxy {
   async #sync(): Promise<void> {
     if (this.#state === "stopped") return;
     this.#state = "idle";
-    const done = this.#shown.syncs();
+    const done = this.#proxyMetrics.syncs();
     const { kernel } = this.#deps;
     const names = [this.#config.nodeName, ...this.#machine.nodes.map(({ name }) => name)];
     const zones = new Map(names.map((name) => [name, this.#services.zoneOf(name)]));
@@ -220,9 +220,9 @@ class ServiceProxy {
       ? null
       : healthCheckOf(service, slices, this.#config.nodeName);
     this.#writer?.setTargets(key, targets);
-    keep(this.#routeCounts, key, routes.length === 0 ? null : routes.length);
-    if (keep(this.#carried, key, carried.length === 0 ? null : carried)) this.#stale.carried = true;
-    if (keep(this.#checks, key, check)) this.#stale.checks = true;
+    setOrDelete(this.#routeCounts, key, routes.length === 0 ? null : routes.length);
+    if (setOrDelete(this.#carried, key, carried.length === 0 ? null : carried)) this.#stale.carried = true;
+    if (setOrDelete(this.#checks, key, check)) this.#stale.checks = true;
   }
 
   async #listen(): Promise<void> {
@@ -232,13 +232,13 @@ class ServiceProxy {
   }
 }
 
-/** Whether a pod may send nothing until the API shows its address. */
+/** Returns whether new pods are blocked from sending until the API shows their IP, as under any egress policy. */
 function holdsPods(policies: Policies | null): boolean {
   return policies !== null && policies.rules.egress !== null;
 }
 
-/** Null takes it out. @returns whether the map was touched */
-function keep<T>(map: Map<string, T>, key: string, value: T | null): boolean {
+/** Sets the key, or deletes it if `value` is null. @returns whether the map was modified */
+function setOrDelete<T>(map: Map<string, T>, key: string, value: T | null): boolean {
   if (value === null) return map.delete(key);
   map.set(key, value);
   return true;

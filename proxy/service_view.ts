@@ -11,18 +11,18 @@ import { onChange, slimMetadata, type ViewDeps } from "./watching.ts";
 export interface ServiceChange {
   /** `namespace/name` */
   readonly key: string;
-  /** Undefined: it has gone. */
+  /** Undefined if the Service was deleted. */
   readonly service: Readonly<Service> | undefined;
   readonly slices: readonly Readonly<EndpointSlice>[];
 }
 
 const zoneLabel = "topology.kubernetes.io/zone";
 
-/** Services with their slices, and which have changed: the work for a change does not grow with the cluster. */
+/** Watches Services and their slices and tracks which changed, so that a sync's cost is independent of cluster size. */
 export class ServiceView {
   readonly #services: Informer<Service & KubeObject>;
   readonly #slices: Informer<EndpointSlice & KubeObject>;
-  /** Watched from the first hint for a zone on. */
+  /** Started only when the first zone hint is seen. */
   readonly #nodes: Informer<KubeObject>;
   readonly #deps: ViewDeps;
   readonly #changed = new Set<string>();
@@ -57,7 +57,7 @@ export class ServiceView {
     onChange(this.#nodes, changed, ({ metadata }) => metadata?.labels?.[zoneLabel]);
   }
 
-  /** Resolves when all are known. */
+  /** Starts the informers and resolves when they have synced. */
   async start(): Promise<void> {
     this.#services.start();
     this.#slices.start();
@@ -68,12 +68,12 @@ export class ServiceView {
     for (const informer of [this.#services, this.#slices, this.#nodes]) informer.stop();
   }
 
-  /** "": none, or no hint has asked yet. */
+  /** Returns a node's zone, or "" if it has none or nodes are not being watched yet. */
   zoneOf(node: string): string {
     return this.#nodes.get(node)?.metadata?.labels?.[zoneLabel] ?? "";
   }
 
-  /** Returns the changes since the last call. @param all and what has not */
+  /** Returns the Services that changed since the last call. @param all include the unchanged ones too */
   take({ all }: { readonly all: boolean }): ServiceChange[] {
     const keys = new Set(all ? this.#admitted : []);
     const waited = this.#waiting.size;

@@ -2,12 +2,9 @@
 export interface LocalNode {
   readonly name: string;
   readonly address: string;
-  /** A /24, whose first two addresses are no pod's. */
+  /** A /24 whose first two addresses are not assigned to pods. */
   readonly podCidr: string;
-  /**
-   * An isolated node's hostNetwork pods are behind an address translation, and the kernel translates a connection only
-   * once.
-   */
+  /** Whether the node's hostNetwork pods are behind NAT, which matters as the kernel NATs a connection only once. */
   readonly isIsolated?: boolean;
 }
 
@@ -32,7 +29,7 @@ export interface PodRanges {
 
 export type Protocol = "TCP" | "UDP" | "SCTP";
 
-/** One that is about to begin. */
+/** A new connection to check against NetworkPolicies. */
 export interface Connection {
   readonly from: string;
   readonly to: string;

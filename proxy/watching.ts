@@ -7,8 +7,8 @@ export type ViewDeps = Pick<Platform, "clock" | "timers" | "random" | "log" | "m
 };
 
 /**
- * Tells of every object that came or went, and of both versions of one that changed.
- * @param matters an update that leaves this as it was is none
+ * Calls `changed` with each added or deleted object, and with both versions of an updated one.
+ * @param matters selects the relevant fields; updates that leave them unchanged are ignored
  */
 export function onChange<T extends KubeObject>(
   informer: Informer<T>,
@@ -26,7 +26,7 @@ export function onChange<T extends KubeObject>(
   });
 }
 
-/** Without what is large. */
+/** Drops the large metadata fields to save memory. */
 export function slimMetadata(metadata: ObjectMeta = {}): ObjectMeta {
   const { managedFields: _fields, annotations: _annotations, ownerReferences: _owners, ...rest } = metadata;
   return rest;

@@ -26,27 +26,27 @@ export interface AttemptsDeps extends SchedulerDeps {
   readonly groups: Sources["groups"];
   readonly frameworkOf: (pod: PodInfo["pod"]) => Framework;
   readonly stop: AbortSignal;
-  /** A bind or a preemption has ended: there may be more to do. */
+  /** Called when a bind or preemption finishes, so that the scheduling loop can continue. */
   readonly onSettled: () => void;
 }
 
-/** One pod, or one gang, from being taken out of the queue. */
-interface Turn {
+/** The context of one scheduling attempt for a pod or a gang. */
+interface AttemptContext {
   readonly framework: Framework;
   readonly leadership: AbortSignal;
   readonly startedAt: number;
 }
 
-/** Decides about pods that were taken from the queue, and carries that out beside the loop: binds, preemptions, reports. */
+/** Schedules pods popped from the queue, and runs the resulting binds, preemptions and reports in the background. */
 export class Attempts {
   readonly decisions: DecisionLog = new DecisionLog(limits.maxDecisions);
   readonly #config: SchedulerConfig;
   readonly #deps: AttemptsDeps;
   readonly #reporter: Reporter;
   readonly #binder: Binder;
-  readonly #beside = new Set<Promise<void>>();
-  /** Extenders count on being asked about one pod at a time. */
-  #isConsulting = false;
+  readonly #backgroundTasks = new Set<Promise<void>>();
+  /** Extenders expect to be called for one pod at a time. */
+  #isCallingExtenders = false;
   #cycles = 0;
 
   constructor(config: SchedulerConfig, deps: AttemptsDeps) {
@@ -56,33 +56,36 @@ export class Attempts {
     this.#binder = new Binder({ ...deps, settle: this.#reporter.withdraw, onSlotFree: deps.onSettled });
   }
 
-  /** False: too much is under way. */
+  /** Whether another attempt can start. False while extenders are being called or too many binds are running. */
   get hasFreeSlot(): boolean {
-    return !this.#isConsulting && this.#binder.size + this.#beside.size < limits.maxConcurrentBinds;
+    return !this.#isCallingExtenders && this.#binder.size + this.#backgroundTasks.size < limits.maxConcurrentBinds;
   }
 
-  /** After the signal to stop. */
+  /** Waits for the background work to finish. Call it after the stop signal. */
   async finish(): Promise<void> {
-    await Promise.all([this.#binder.idle(), ...this.#beside]);
+    await Promise.all([this.#binder.idle(), ...this.#backgroundTasks]);
     await this.#reporter.idle();
   }
 
   make({ info }: QueuedPod, leadership: AbortSignal): void {
     const { view: { snapshot }, queue, frameworkOf } = this.#deps;
     const turn = { framework: frameworkOf(info.pod), leadership, startedAt: this.#now() };
-    const fellows = shortOfQuorum(snapshot, info) === 0 ? [] : [...snapshot.groups.members(info.group ?? "")];
-    const pods = [info, ...fellows.flatMap((uid) => queue.take(uid, turn.startedAt)?.info ?? [])];
+    const gangMembers = shortOfQuorum(snapshot, info) === 0 ? [] : [...snapshot.groups.members(info.group ?? "")];
+    const pods = [info, ...gangMembers.flatMap((uid) => queue.take(uid, turn.startedAt)?.info ?? [])];
     const { extenders } = turn.framework;
     try {
       if (extenders === null || !pods.some((pod) => extenders.haveAdviceOn(pod))) return this.#place(pods, turn);
     } catch (error) {
       return this.#failed(pods, error);
     }
-    this.#isConsulting = true;
-    this.#goOnBeside(pods, this.#callExtenders(pods, extenders, turn).finally(() => this.#isConsulting = false));
+    this.#isCallingExtenders = true;
+    this.#runInBackground(
+      pods,
+      this.#callExtenders(pods, extenders, turn).finally(() => this.#isCallingExtenders = false),
+    );
   }
 
-  async #callExtenders(pods: readonly PodInfo[], extenders: Extenders, turn: Turn): Promise<void> {
+  async #callExtenders(pods: readonly PodInfo[], extenders: Extenders, turn: AttemptContext): Promise<void> {
     const { view: { snapshot }, queue, stop } = this.#deps;
     const { version } = snapshot;
     const advised: PodInfo[] = [];
@@ -90,11 +93,11 @@ export class Attempts {
     if (turn.leadership.aborted || stop.aborted) return pods.forEach(({ uid }) => queue.putBack(uid));
     const mayHaveMissed = snapshot.version !== version;
     this.#place(advised.filter(({ uid }) => queue.get(uid)?.place === "inFlight"), turn);
-    // Events that happened meanwhile did not wake the pods that were being tried.
+    // Events during the extender calls did not wake these in-flight pods, so retry them.
     if (mayHaveMissed) pods.forEach(({ uid }) => queue.retry(uid, this.#now()));
   }
 
-  #place(pods: readonly PodInfo[], turn: Turn): void {
+  #place(pods: readonly PodInfo[], turn: AttemptContext): void {
     const { view: { snapshot }, groups } = this.#deps;
     const [first] = pods;
     if (first === undefined) return;
@@ -109,7 +112,7 @@ export class Attempts {
     this.#reporter.group(group, snapshot.groups.placed(first.group ?? "") > 0 && shortOfQuorum(snapshot, first) === 0);
   }
 
-  #carryOut(placement: Placement, turn: Turn, decidedAt: number): void {
+  #carryOut(placement: Placement, turn: AttemptContext, decidedAt: number): void {
     const { view, queue, client, log } = this.#deps;
     const { pod, decision } = placement;
     const { metrics } = turn.framework;
@@ -123,9 +126,9 @@ export class Attempts {
     if (remedy?.kind === "again") return queue.putBack(pod.uid);
     if (remedy !== undefined) metrics.preemption(remedy.kind === "preempt" ? remedy.victims.length : 0);
     if (remedy?.kind === "none") view.release(pod.uid, decidedAt);
-    if (remedy?.kind === "preempt") this.#goOnBeside([pod], this.#preempt(pod, remedy, plugins, turn.framework));
+    if (remedy?.kind === "preempt") this.#runInBackground([pod], this.#preempt(pod, remedy, plugins, turn.framework));
     else if (remedy?.kind === "deallocate") {
-      this.#goOnBeside(
+      this.#runInBackground(
         [pod],
         unreserveClaim(remedy.claim, pod.uid, client).then(() => queue.failed(pod.uid, this.#now())),
       );
@@ -135,7 +138,7 @@ export class Attempts {
     this.#reporter.failed(pod, "Unschedulable", message, view.snapshot.nominations.of(pod.uid)?.node);
   }
 
-  /** The pod stays out of the queue meanwhile, so that the end of other pods' victims does not wake it (KEP-4832). */
+  /** Evicts the victims. The pod stays in flight meanwhile, so that other deletions do not wake it (KEP-4832). */
   async #preempt(
     pod: PodInfo,
     remedy: PostFilterResult & { kind: "preempt" },
@@ -150,13 +153,13 @@ export class Attempts {
     if (victims.length > 0 && victims.every((uid) => view.snapshot.pod(uid) === undefined)) queue.activate(pod.uid);
   }
 
-  /** @param pods which are tried again later if the work fails */
-  #goOnBeside(pods: readonly PodInfo[], work: Promise<void>): void {
+  /** Runs `work` in the background. @param pods the pods to retry if it fails */
+  #runInBackground(pods: readonly PodInfo[], work: Promise<void>): void {
     const run = work.catch((error) => this.#failed(pods, error)).finally(() => {
-      this.#beside.delete(run);
+      this.#backgroundTasks.delete(run);
       this.#deps.onSettled();
     });
-    this.#beside.add(run);
+    this.#backgroundTasks.add(run);
   }
 
   /** Confines an exception to the pods that were being tried: they back off, and get a condition and an Event. */
@@ -190,11 +193,16 @@ export class Attempts {
     });
   }
 
-  /** Binds beside the loop; the assumption stands meanwhile. */
-  #bind(queued: QueuedPod, { pod, release }: Placement, node: string, turn: Turn & { decidedAt: number }): void {
+  /** Binds the pod in the background. It remains assumed on the node until then. */
+  #bind(
+    queued: QueuedPod,
+    { pod, release }: Placement,
+    node: string,
+    turn: AttemptContext & { decidedAt: number },
+  ): void {
     const { view, queue, stop, log } = this.#deps;
     const { framework: { metrics, binders }, leadership, startedAt, decidedAt } = turn;
-    // The entry may change or go while the bind runs.
+    // Copy these fields, since the queue entry may change or be removed during the bind.
     const { attempts, firstTriedAt, timestamp } = queued;
     const stands = () => !leadership.aborted && queue.get(pod.uid) !== undefined;
     this.#binder.start({ pod, node, plugins: binders, stands }, (error) => {
@@ -213,11 +221,11 @@ export class Attempts {
         });
       }
       view.forget(pod, now);
-      // Gives the pod back unless the informer has taken it out meanwhile.
+      // Requeue the pod, unless the informer has removed it meanwhile.
       queue.failed(pod.uid, now);
       if (stop.aborted) return;
       log.warn("Cannot bind a pod", { pod: pod.key, node, error: error.message });
-      // Gone, or bound by someone else: nothing that its owner should hear of.
+      // Do not report an error if the pod was deleted or bound by another scheduler.
       if (!stands() || isNotFound(error.cause) || isConflict(error.cause)) return;
       this.#reporter.failed(pod, "SchedulerError", error.message);
     });

@@ -5,7 +5,7 @@ import type { SchedulingQueue } from "./core/queue.ts";
 import type { ClusterView } from "./core/view.ts";
 import type { Lookups, Source } from "./lookups.ts";
 
-/** Tells view and queue of each change in the cluster. @param apply runs a change with the time, and sees to what follows */
+/** Forwards informer events to the view and the queue. @param apply runs a change with the current time */
 export function followChanges(
   { nodes, pods, namespaces, storage, devices, groups, selectorsLoaded }: Lookups,
   { view, queue }: { readonly view: ClusterView; readonly queue: SchedulingQueue },

@@ -1,4 +1,4 @@
-/** Checks that many kinds share. Each returns what is wrong at `path`. */
+/** Validation helpers shared by many kinds. Each returns the errors for the field at `path`. */
 import { type FieldError, invalid, notSupported, required, tooLong, tooMany } from "../field_errors.ts";
 import type { IntOrString } from "../gen/types.ts";
 import { byteLength } from "../go_text.ts";
@@ -17,7 +17,7 @@ import { ipAt } from "./ip_fields.ts";
 export const nonNegativeText = "must be greater than or equal to 0";
 export const immutableText = "field is immutable";
 
-/** Go's zero value of a string field. */
+/** Returns whether a string field is absent or empty, which Go does not distinguish. */
 export function unset(text: string | undefined): text is undefined | "" {
   return text === undefined || text === "";
 }
@@ -42,13 +42,13 @@ export function qualifiedAt(value: string, path: string): FieldError[] {
   return each(qualifiedName(value), path, value);
 }
 
-/** A required field with a closed set of values. @param values in the order that the message lists them */
+/** Validates a required enum field. @param values in the order that the message lists them */
 export function oneOf(value: string | undefined, path: string, values: readonly string[]): FieldError[] {
   if (unset(value)) return [required(path)];
   return values.includes(value) ? [] : [notSupported(path, value, values)];
 }
 
-/** The same for a field that may be absent. */
+/** Validates an optional enum field. */
 export function optionalOneOf(value: string | undefined, path: string, values: readonly string[]): FieldError[] {
   return value === undefined || values.includes(value) ? [] : [notSupported(path, value, values)];
 }
@@ -62,7 +62,7 @@ export function nonNegativeOrPercent(value: IntOrString, path: string): FieldErr
   return typeof value === "string" ? each(percent(value), path, value) : nonNegative(value, path);
 }
 
-/** A count, or up to 100%. */
+/** Validates a non-negative integer, or a percentage of at most 100%. */
 export function countOrPercentage(value: IntOrString | undefined, path: string): FieldError[] {
   if (value === undefined) return [];
   const isTooMuch = typeof value === "string" && /^\d+%$/.test(value) && Number.parseInt(value) > 100;
@@ -78,7 +78,7 @@ export function eachItem<T>(
   return (list ?? []).flatMap((item, i) => check(item, `${path}[${i}]`));
 }
 
-/** A text that must be there, and pass `check`. */
+/** Validates a required string with `check`. */
 export function requiredAt(
   value: string | undefined,
   path: string,
@@ -87,7 +87,7 @@ export function requiredAt(
   return unset(value) ? [required(path)] : check(value, path);
 }
 
-/** A text that may be absent or empty, and else must pass `check`. */
+/** Validates an optional string with `check`, unless it is absent or empty. */
 export function ifSet(
   value: string | undefined,
   path: string,
@@ -96,7 +96,7 @@ export function ifSet(
   return unset(value) ? [] : check(value, path);
 }
 
-/** Texts and lists that must not be empty. @param path of the holder; "" for the object itself */
+/** Reports each of the fields that is absent or empty. @param path the path of `holder`; "" for the root object */
 export function requiredFields<T extends object>(
   holder: T,
   path: string,
@@ -120,13 +120,13 @@ export function maxItems(list: readonly unknown[] | undefined, max: number, path
   return list !== undefined && list.length > max ? [tooMany(path, list.length, max)] : [];
 }
 
-/** A function that says whether it has been given a key before. */
+/** Returns a duplicate detector, which is true for a key that it has seen before. */
 export function repeats(): (key: string | number) => boolean {
   const seen = new Set<string | number>();
   return (key) => seen.size === seen.add(key).size;
 }
 
-/** A domain of at least `segments` labels. */
+/** Validates a domain name with at least `segments` labels. */
 export function fullyQualifiedAt(name: string, path: string, segments: 2 | 3): FieldError[] {
   if (name === "") return [required(path)];
   const problems = dns1123Subdomain(name);
@@ -145,7 +145,7 @@ export function noIpAt(host: string, path: string): FieldError[] {
   return isIpAddress(host) ? [invalid(path, host, "must be a DNS name, not an IP address")] : [];
 }
 
-/** Where a load balancer is reached, in the status of a Service or an Ingress. */
+/** Validates a load balancer's IP and hostname in the status of a Service or Ingress. */
 export function ingressPointAt({ ip, hostname }: { ip?: string; hostname?: string }, path: string): FieldError[] {
   return [
     ...(unset(ip) ? [] : ipAt(ip, `${path}.ip`)),
@@ -153,7 +153,7 @@ export function ingressPointAt({ ip, hostname }: { ip?: string; hostname?: strin
   ];
 }
 
-/** `acme.io/foo`. */
+/** Validates a domain-prefixed path such as `acme.io/foo`. */
 export function domainPrefixedPathAt(value: string, path: string): FieldError[] {
   const slash = value.indexOf("/");
   const rest = value.slice(slash + 1);
@@ -171,7 +171,7 @@ export function noBacksteps(value: string, path: string): FieldError[] {
   return value.split("/").includes("..") ? [invalid(path, value, "must not contain '..'")] : [];
 }
 
-/** The same, and not beginning with `..`, which the kubelet keeps for itself. */
+/** Like {@linkcode localDescendingPath}, but also rejects the prefix `..`, which the kubelet reserves. */
 export function localNonReservedPath(value: string, path: string): FieldError[] {
   const errors = localDescendingPath(value, path);
   if (value.startsWith("..") && !value.startsWith("../")) errors.push(invalid(path, value, "must not start with '..'"));

@@ -11,7 +11,7 @@ const reasonText = "a condition reason must start with alphabetic character, opt
 const reasonBytesMax = 1024;
 const messageBytesMax = 32 * 1024;
 
-/** A list of metav1.Condition. */
+/** Validates a list of metav1.Condition. */
 export function validateConditions(conditions: readonly Condition[] | undefined, path: string): FieldError[] {
   const isRepeat = repeats();
   return (conditions ?? []).flatMap((condition, i) => {

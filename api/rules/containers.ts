@@ -1,4 +1,4 @@
-/** Containers, init containers and ephemeral containers of a pod or template. */
+/** Pod-level data needed to validate the containers of a pod or template. */
 import {
   duplicate,
   type FieldError,
@@ -20,7 +20,7 @@ import { validateContainerSecurity } from "./security.ts";
 
 interface PodContext {
   readonly volumes: ReadonlyMap<string, Volume>;
-  /** The invalid ones too. */
+  /** All volumes in the spec, including invalid ones. */
   readonly declaredVolumes: ReadonlyMap<string, Volume>;
   readonly hostUsers: boolean;
   readonly claimNames: ReadonlySet<string>;
@@ -31,9 +31,9 @@ interface PodContext {
 const probeKinds: readonly ProbeKind[] = ["livenessProbe", "readinessProbe", "startupProbe"];
 const protocols = ["SCTP", "TCP", "UDP"];
 
-/** All containers of a spec. @param path of the spec */
+/** Validates all containers of a pod spec. @param path the spec's path */
 export function validateAllContainers(spec: PodSpec, volumes: PodContext["volumes"], path: string): FieldError[] {
-  const around: PodContext = {
+  const podContext: PodContext = {
     volumes,
     declaredVolumes: new Map(spec.volumes?.toReversed().map((volume) => [volume.name, volume])),
     hostUsers: spec.hostUsers !== false,
@@ -42,36 +42,36 @@ export function validateAllContainers(spec: PodSpec, volumes: PodContext["volume
     podRestartPolicy: spec.restartPolicy,
   };
   return [
-    ...validateContainers(spec.containers ?? [], around, `${path}.containers`),
-    ...validateInitContainers(spec, around, `${path}.initContainers`),
-    ...validateEphemeralContainers(spec, around, `${path}.ephemeralContainers`),
+    ...validateContainers(spec.containers ?? [], podContext, `${path}.containers`),
+    ...validateInitContainers(spec, podContext, `${path}.initContainers`),
+    ...validateEphemeralContainers(spec, podContext, `${path}.ephemeralContainers`),
   ];
 }
 
-function validateContainers(containers: readonly Container[], around: PodContext, path: string): FieldError[] {
+function validateContainers(containers: readonly Container[], podContext: PodContext, path: string): FieldError[] {
   if (containers.length === 0) return [required(path)];
   const errors: FieldError[] = [];
   const names = new Set<string>();
   for (const [i, container] of containers.entries()) {
     const at = `${path}[${i}]`;
-    errors.push(...validateCommon(container, around, at));
+    errors.push(...validateCommon(container, podContext, at));
     if (names.has(container.name)) errors.push(duplicate(`${at}.name`, container.name ?? ""));
     names.add(container.name);
-    errors.push(...validateLifecycle(container.lifecycle, around.graceSeconds, `${at}.lifecycle`));
+    errors.push(...validateLifecycle(container.lifecycle, podContext.graceSeconds, `${at}.lifecycle`));
     for (const kind of probeKinds) {
-      errors.push(...validateProbe(container[kind], kind, around.graceSeconds, `${at}.${kind}`));
+      errors.push(...validateProbe(container[kind], kind, podContext.graceSeconds, `${at}.${kind}`));
     }
     errors.push(...validateRestart(container, at));
   }
   return [...errors, ...hostPortConflicts(containers, path)];
 }
 
-function validateInitContainers(spec: PodSpec, around: PodContext, path: string): FieldError[] {
+function validateInitContainers(spec: PodSpec, podContext: PodContext, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const names = new Set((spec.containers ?? []).map((container) => container.name));
   for (const [i, container] of (spec.initContainers ?? []).entries()) {
     const at = `${path}[${i}]`;
-    errors.push(...validateCommon(container, around, at));
+    errors.push(...validateCommon(container, podContext, at));
     const { restartPolicy } = container;
     errors.push(...validateRestart(container, at));
     if (names.has(container.name)) errors.push(duplicate(`${at}.name`, container.name ?? ""));
@@ -79,9 +79,9 @@ function validateInitContainers(spec: PodSpec, around: PodContext, path: string)
     // Init containers run one by one, so each is checked alone.
     errors.push(...hostPortConflicts([container], path));
     if (restartPolicy === "Always") {
-      errors.push(...validateLifecycle(container.lifecycle, around.graceSeconds, `${at}.lifecycle`));
+      errors.push(...validateLifecycle(container.lifecycle, podContext.graceSeconds, `${at}.lifecycle`));
       for (const kind of probeKinds) {
-        errors.push(...validateProbe(container[kind], kind, around.graceSeconds, `${at}.${kind}`));
+        errors.push(...validateProbe(container[kind], kind, podContext.graceSeconds, `${at}.${kind}`));
       }
       continue;
     }
@@ -93,13 +93,13 @@ function validateInitContainers(spec: PodSpec, around: PodContext, path: string)
   return errors;
 }
 
-function validateEphemeralContainers(spec: PodSpec, around: PodContext, path: string): FieldError[] {
+function validateEphemeralContainers(spec: PodSpec, podContext: PodContext, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const others = new Set([...spec.containers ?? [], ...spec.initContainers ?? []].map((container) => container.name));
   const names = new Set(others);
   for (const [i, container] of (spec.ephemeralContainers ?? []).entries()) {
     const at = `${path}[${i}]`;
-    errors.push(...validateCommon(container, around, at));
+    errors.push(...validateCommon(container, podContext, at));
     if (names.has(container.name)) errors.push(duplicate(`${at}.name`, container.name ?? ""));
     names.add(container.name);
     const target = container.targetContainerName ?? "";
@@ -131,7 +131,7 @@ function validateEphemeralContainers(spec: PodSpec, around: PodContext, path: st
   return errors;
 }
 
-function validateCommon(container: Container, around: PodContext, path: string): FieldError[] {
+function validateCommon(container: Container, podContext: PodContext, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (unset(container.name)) errors.push(required(`${path}.name`));
   else errors.push(...each(dns1123Label(container.name), `${path}.name`, container.name));
@@ -139,13 +139,15 @@ function validateCommon(container: Container, around: PodContext, path: string):
   const policies = ["File", "FallbackToLogsOnError"];
   errors.push(...oneOf(container.terminationMessagePolicy, `${path}.terminationMessagePolicy`, policies));
   errors.push(...validatePorts(container.ports ?? [], `${path}.ports`));
-  errors.push(...validateEnv(container.env ?? [], around.declaredVolumes, `${path}.env`));
+  errors.push(...validateEnv(container.env ?? [], podContext.declaredVolumes, `${path}.env`));
   errors.push(...validateEnvFrom(container.envFrom ?? [], `${path}.envFrom`));
-  errors.push(...validateMounts(container, around.volumes, path));
+  errors.push(...validateMounts(container, podContext.volumes, path));
   errors.push(...oneOf(container.imagePullPolicy, `${path}.imagePullPolicy`, ["Always", "IfNotPresent", "Never"]));
-  errors.push(...validateRequirements(container.resources, around.claimNames, `${path}.resources`));
-  errors.push(...validateResizePolicy(container.resizePolicy ?? [], around.podRestartPolicy, `${path}.resizePolicy`));
-  errors.push(...validateContainerSecurity(container.securityContext, around.hostUsers, `${path}.securityContext`));
+  errors.push(...validateRequirements(container.resources, podContext.claimNames, `${path}.resources`));
+  errors.push(
+    ...validateResizePolicy(container.resizePolicy ?? [], podContext.podRestartPolicy, `${path}.resizePolicy`),
+  );
+  errors.push(...validateContainerSecurity(container.securityContext, podContext.hostUsers, `${path}.securityContext`));
   return errors;
 }
 
@@ -203,7 +205,7 @@ function validateResizePolicy(
   return errors;
 }
 
-/** Images are checked in pods alone, because templates with such images exist. @param path of the list */
+/** Rejects whitespace around image names. Templates are exempt, for compatibility. @param path the list's path */
 export function validateImages(containers: readonly Container[] | undefined, path: string): FieldError[] {
   return (containers ?? []).flatMap((container, i) => {
     const image = container.image ?? "";
@@ -215,7 +217,7 @@ export function validateImages(containers: readonly Container[] | undefined, pat
 const restartRulesMax = 20;
 const exitCodesMax = 255;
 
-/** A container's own restart policy, and its exceptions by exit code (KEP-5307). */
+/** Validates a container's restart policy and its exit code rules (KEP-5307). */
 function validateRestart({ restartPolicy, restartPolicyRules: rules = [] }: Container, path: string): FieldError[] {
   const errors = optionalOneOf(restartPolicy, `${path}.restartPolicy`, ["Always", "Never", "OnFailure"]);
   if (restartPolicy === undefined && rules.length > 0) {

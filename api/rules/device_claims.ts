@@ -1,4 +1,4 @@
-/** ResourceClaims and their templates. */
+/** Defaults and validation for ResourceClaims and ResourceClaimTemplates. */
 import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type {
   AllocatedDeviceStatus,
@@ -44,7 +44,7 @@ import { csiDriverNameAt } from "./volume_sources.ts";
 
 export const taintEffects = ["NoExecute", "NoSchedule", "None"];
 
-/** Requests and subrequests alike. */
+/** Returns the claim's exact requests and `firstAvailable` subrequests. */
 function exactRequestsOf({ devices }: ResourceClaimSpec): ExactDeviceRequest[] {
   return (devices?.requests ?? []).flatMap((
     { exactly, firstAvailable = [] },
@@ -64,7 +64,7 @@ export function defaultClaim(spec: ResourceClaimSpec, status?: ResourceClaim["st
 
 type NameCheck = (name: string, path: string) => FieldError[];
 
-/** For fields that name a request of the claim, or `request/subrequest`. */
+/** Returns a check for fields that refer to one of the claim's requests, as `request` or `request/subrequest`. */
 function referenceCheck({ devices }: ResourceClaimSpec): NameCheck {
   const names = new Set(
     devices?.requests?.flatMap((

@@ -1,4 +1,3 @@
-/** ResourceSlices. */
 import { duplicate, type FieldError, forbidden, invalid, required, tooMany } from "../field_errors.ts";
 import type {
   CapacityRequestPolicyRange,
@@ -78,8 +77,8 @@ export function validateSliceUpdate({ spec }: ResourceSlice, { spec: old }: Reso
 type NodeSelection = Pick<ResourceSliceSpec, "nodeName" | "nodeSelector" | "allNodes" | "perDeviceNodeSelection">;
 
 /**
- * Finds the ways of selecting nodes that an object uses, and the errors of each.
- * @param emptyName the complaint about ""
+ * Returns which node selection fields are set, and their errors.
+ * @param emptyName the error message for an empty `nodeName`
  */
 function readNodeSelection(
   holder: NodeSelection,
@@ -126,7 +125,7 @@ function validateDeviceNodes(device: Device, slice: ResourceSliceSpec, path: str
   return errors;
 }
 
-/** Long keys are cut in paths. */
+/** Applies `check` to each map entry, shortening long keys in error paths. */
 function eachEntry<T>(
   map: Readonly<Record<string, T>> | undefined,
   path: string,
@@ -142,7 +141,7 @@ function eachEntry<T>(
   });
 }
 
-/** A domain, a slash and an identifier. */
+/** The maximum length of `domain/identifier`. */
 const attributeNameMax = 63 + 1 + 32;
 
 function validateDevice(device: Device, slice: ResourceSliceSpec, path: string): FieldError[] {

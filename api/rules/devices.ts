@@ -14,7 +14,7 @@ import { csiDriverNameAt } from "./volume_sources.ts";
 export const itemsMax = 32;
 export const textBytesMax = 10 * 1024;
 
-/** A list of bounded length. @param key the field by which items must differ; "" for texts themselves */
+/** Validates a list's length, items and uniqueness. @param key the unique field; "" if the items themselves are */
 export function boundedList<T>(
   list: readonly T[] | undefined,
   max: number,
@@ -38,7 +38,7 @@ export function poolNameAt(name: string, path: string): FieldError[] {
   ]);
 }
 
-/** `domain/identifier`, or the identifier alone. */
+/** Validates a name of the form `domain/identifier` or `identifier`. */
 export function attributeNameAt(name: string, path: string): FieldError[] {
   if (name === "") return [required(path, "name required")];
   const [id = "", domain, ...more] = name.split("/").reverse();

@@ -1,4 +1,4 @@
-/** Endpoints and EndpointSlices. */
+/** Validation of Endpoints and EndpointSlices. */
 import { duplicate, type FieldError, invalid, required } from "../field_errors.ts";
 import type { CoreV1EndpointPort, Endpoint, EndpointAddress, Endpoints, EndpointSlice } from "../gen/types.ts";
 import { labelValue, portNumber } from "../names.ts";

@@ -1,4 +1,4 @@
-/** Environment variables and references into the pod's own fields. */
+/** Validation of environment variables and downward API field references. */
 import { type FieldError, invalid, notFound, notSupported, required } from "../field_errors.ts";
 import type {
   ConfigMapKeySelector,
@@ -32,7 +32,7 @@ const volumeFieldPaths = [
   "metadata.namespace",
   "metadata.uid",
 ];
-/** Paths that exist, though not every place may use every one. */
+/** All recognized field paths. Environment variables and volumes each allow a subset. */
 const knownFieldPaths = new Set([
   ...envFieldPaths,
   ...volumeFieldPaths,

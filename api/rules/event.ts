@@ -8,12 +8,12 @@ import { immutable } from "./meta.ts";
 
 const lengthsMax = [["reportingInstance", 128], ["action", 128], ["reason", 128], ["message", 1024]] as const;
 
-/** @param reporter what the API version calls reportingComponent */
+/** @param reporter the name of the `reportingComponent` field in the request's API version */
 export function validateEvent(event: CoreV1Event, reporter: string): FieldError[] {
   const namespace = event.metadata?.namespace ?? "";
   const about = event.involvedObject.namespace ?? "";
   const mismatch = [invalid("involvedObject.namespace", about, "does not match event.namespace")];
-  // Objects without a namespace have their Events in "default", an old convention.
+  // Events about cluster-scoped objects are in the "default" namespace by convention.
   if (event.eventTime === undefined) return namespace === (about || "default") ? [] : mismatch;
   const { reportingComponent = "" } = event;
   return [
@@ -26,8 +26,8 @@ export function validateEvent(event: CoreV1Event, reporter: string): FieldError[
   ];
 }
 
-/** Only the series goes on. */
-const fixed = [
+/** The fields that an update may not change. Only `series` is mutable. */
+const immutableFields = [
   "involvedObject",
   "reason",
   "message",
@@ -52,7 +52,7 @@ export function validateNewEvent(event: CoreV1Event, old: CoreV1Event | undefine
     errors.push(...requiredFields(series, "series", "lastObservedTime"));
   }
   if (old !== undefined) {
-    return errors.concat(fixed.flatMap((field) => {
+    return errors.concat(immutableFields.flatMap((field) => {
       const zero = typeof old[field] === "string" && field !== "eventTime" ? "" : undefined;
       if (equalJson(event[field], old[field])) return [];
       return immutable(

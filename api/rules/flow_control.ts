@@ -10,7 +10,7 @@ type Limited = NonNullable<LevelSpec["limited"]>;
 
 const precedenceMax = 10_000;
 const queuesMax = 10_000_000;
-/** Bits of a flow's hash from which its hand of queues is dealt. */
+/** The number of flow hash bits available for shuffle sharding. */
 const hashBits = 60;
 const verbs = ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
 
@@ -76,7 +76,7 @@ function ruleErrors({ subjects = [], resourceRules = [], nonResourceRules = [] }
   return errors;
 }
 
-/** A list in which `*` must stand alone. @param whenEmpty null: it may be empty */
+/** Validates a list in which `*` must be the only item. @param whenEmpty the error if it is empty; null allows that */
 function listErrors(
   list: readonly string[] | undefined = [],
   path: string,

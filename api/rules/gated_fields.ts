@@ -1,4 +1,6 @@
-/** Fields whose feature gate is off in Kubernetes 1.36. A write loses them, unless the stored object uses them. */
+/**
+ * Drops fields whose feature gate is off in Kubernetes 1.36 from writes, unless the stored object already uses them.
+ */
 import { record } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import { clusterTrustBundles, podCertificateRequests, podGroups, type ResourceInfo } from "../resources.ts";

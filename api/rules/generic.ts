@@ -7,10 +7,10 @@ import type { Rules } from "./types.ts";
 
 type Fields = Record<string, unknown>;
 
-// Every decoded object is a plain record; its fields' types are the caller's business here.
+// Casts a decoded object, which is always a plain record, for access to its fields by name.
 export const fieldsOf = (object: KubeObject): Fields => object as Fields;
 
-/** Metadata alone. Kinds override what they have more of. */
+/** Returns rules that validate only metadata. Kinds override the functions that they extend. */
 export function metadataRules(meta: MetaRule): Rules {
   return {
     hasGeneration: false,
@@ -25,19 +25,19 @@ export function metadataRules(meta: MetaRule): Rules {
   };
 }
 
-/** For lists of errors that two overlapping checks make. */
+/** Removes duplicate errors, which overlapping checks produce. */
 export function distinct(errors: readonly FieldError[]): FieldError[] {
   return [...new Map(errors.map((error) => [fieldErrorText(error), error])).values()];
 }
 
-/** `next` has the field exactly as `old` has it. */
+/** Resets `field` in `next` to its value in `old`. */
 export function keepField(next: KubeObject, old: KubeObject, field: string): void {
   const value = fieldsOf(old)[field];
   if (value === undefined) delete fieldsOf(next)[field];
   else fieldsOf(next)[field] = clone(value);
 }
 
-/** An update of `/status`: all but status and metadata stays. */
+/** Resets everything except status and metadata to its old value, for an update of `/status`. */
 export function keepAllButStatus(next: KubeObject, old: KubeObject): void {
   const names = new Set([...Object.keys(next), ...Object.keys(old)]);
   for (const name of names) {
@@ -47,7 +47,7 @@ export function keepAllButStatus(next: KubeObject, old: KubeObject): void {
   }
 }
 
-/** Counts the generation: a change of `field` is something new that is wanted. */
+/** Increments the generation if any of `fields` changed. */
 export function countGeneration(next: KubeObject, old: KubeObject, ...fields: readonly string[]): void {
   const before = old.metadata?.generation ?? 0;
   const same = fields.every((field) => equalJson(fieldsOf(next)[field], fieldsOf(old)[field]));
@@ -58,7 +58,7 @@ export function firstGeneration(object: KubeObject): void {
   object.metadata = { ...object.metadata, generation: 1 };
 }
 
-/** An absent spec is Go's zero value: it gets its defaults and then fails for want of a selector. */
+/** Returns the object's spec, creating an empty one if absent. As in Go, that is then defaulted and validated. */
 export function specOf<T extends object>(object: { spec?: T }): Partial<T> {
   const spec: Partial<T> = object.spec ?? {};
   (object as { spec?: Partial<T> }).spec = spec;

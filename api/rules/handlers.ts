@@ -1,4 +1,4 @@
-/** Probes and lifecycle handlers. */
+/** Validation of probes and lifecycle handlers. */
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { ExecAction, HTTPGetAction, Lifecycle, LifecycleHandler, Probe } from "../gen/types.ts";
 import { httpHeaderName } from "../names.ts";

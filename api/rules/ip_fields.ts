@@ -1,9 +1,9 @@
-/** Addresses and ranges in fields, by the strict rules of KEP-4858. */
+/** Validates IP address and CIDR fields by the strict rules of KEP-4858. */
 import { cidrText, ipText, type IpValue, isIn, masked, parseCidr, parseIp } from "../../base/ip.ts";
 import { type FieldError, invalid } from "../field_errors.ts";
 import { quote } from "../go_text.ts";
 
-/** Parses an address as Go's lenient parser does, and names the flaw that the strict rules find in its spelling. */
+/** Parses an address leniently, as Go does, and flags leading zeros and IPv4-mapped IPv6, which strict rules reject. */
 function readIp(text: string): { ip: IpValue; flaw?: "zeros" | "mapped" } | undefined {
   const dotted = /^(.*:)?(\d{1,9}(?:\.\d{1,9}){3})$/.exec(text);
   if (dotted === null) return classify(parseIp(text), false);
@@ -44,14 +44,14 @@ export function cidrAt(text: string, path: string): FieldError[] {
   return network.address.bits === read.ip.bits ? [] : refuse("must not have bits set beyond the prefix length");
 }
 
-/** Newer fields also insist on RFC 5952's spelling. */
+/** Validates a CIDR that must also be in RFC 5952 canonical form, as newer fields require. */
 export function canonicalCidrAt(text: string, path: string): FieldError[] {
   const errors = cidrAt(text, path);
   const cidr = parseCidr(text);
   return errors.length > 0 || cidr === undefined ? errors : notCanonical(text, cidrText(cidr), path);
 }
 
-/** An address with its subnet's length: `10.9.8.7/24`. */
+/** Validates an interface address with a prefix length, such as `10.9.8.7/24`. */
 export function interfaceAddressAt(text: string, path: string): FieldError[] {
   const cidr = parseCidr(text);
   if (cidr !== undefined) return notCanonical(text, cidrText(cidr), path);
@@ -62,7 +62,7 @@ function notCanonical(text: string, canonical: string, path: string): FieldError
   return text === canonical ? [] : [invalid(path, text, `must be in canonical form (${quote(canonical)})`)];
 }
 
-/** Addresses that no endpoint may have, except loopback ones where the cluster's network is loopback. */
+/** Rejects unspecified, link-local and (unless `allowLoopback`) loopback addresses as endpoints. */
 export function nonSpecialIp(text: string, path: string, allowLoopback: boolean): FieldError[] {
   const ip = readIp(text)?.ip;
   if (ip === undefined) return [invalid(path, text, "must be a valid IP address")];
@@ -80,12 +80,12 @@ export function nonSpecialIp(text: string, path: string, allowLoopback: boolean)
   return [];
 }
 
-/** Whether a list of addresses or ranges has more than one of a family. */
+/** Returns whether two of the addresses or CIDRs have the same IP family. */
 export function repeatsFamily(texts: readonly string[]): boolean {
   return new Set(texts.map((text) => text.includes(":"))).size < texts.length;
 }
 
-/** For a valid address or range that is not spelled as RFC 5952 asks. */
+/** Warns if a valid IPv6 address or CIDR is not in RFC 5952 canonical form. */
 export function spellingWarnings(text: string | undefined, path: string): string[] {
   if (text === undefined || !text.includes(":")) return [];
   const [ip, cidr] = [parseIp(text), parseCidr(text)];

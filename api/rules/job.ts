@@ -1,4 +1,4 @@
-/** Jobs: their defaults, their generated selector, and what may change. */
+/** Defaulting, selector generation and update validation for Jobs. */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { Job, JobSpec, PodTemplateSpec } from "../gen/types.ts";
 import { clone, equalJson } from "../json_value.ts";
@@ -29,11 +29,11 @@ export const jobRules: SchemaRuleOptions<Job> = {
     defaultJobTemplate(spec);
     inheritLabels(job);
   },
-  /** Pods are found by the Job's own uid, unless its author asks for a selector of their own. */
+  /** Generates a selector and pod labels from the Job's UID, unless `manualSelector` is set. */
   prepareForCreate(job) {
     const { spec } = job;
     if (spec === undefined || spec.manualSelector === true) return;
-    // In place: a Job that inherited its template's labels shares them, and gets these too.
+    // Modify in place: a Job that inherited its template's labels shares the map, so it gets these labels too.
     const labels = (spec.template.metadata ??= {}).labels ??= {};
     for (const [key, value] of Object.entries(generatedLabels(job))) labels[key] ??= value;
     spec.selector = {
@@ -102,7 +102,7 @@ function generatedLabels({ metadata: { name = "", uid = "" } = {} }: Job): Recor
 function validateGenerated(job: Job, { template, selector }: JobSpec, old: Job | undefined): FieldError[] {
   const labels = template.metadata?.labels;
   const expected = generatedLabels(job);
-  // Jobs from before the labels with a prefix do not have those.
+  // Jobs created before the `batch.kubernetes.io/` labels existed are not required to have them.
   const needsPrefixed = old === undefined || old.spec?.template.metadata?.labels?.[uidLabel] !== undefined;
   const errors = Object.entries(expected).filter(([key, value]) =>
     labels?.[key] !== value && (needsPrefixed || !key.includes("/"))
@@ -125,14 +125,14 @@ function validateSelector({ selector, template }: JobSpec): FieldError[] {
     : errors;
 }
 
-/** Indexed Jobs grow and shrink by both numbers together. */
+/** Allows `completions` to change only for an Indexed Job, and only to the same value as `parallelism`. */
 function validateCompletionsUpdate({ completionMode, completions, parallelism }: JobSpec, old: JobSpec): FieldError[] {
   if (completionMode !== "Indexed") return immutable(completions, old.completions, "spec.completions");
   if (completions === undefined || completions === old.completions || completions === parallelism) return [];
   return [invalid("spec.completions", completions, "can only be modified in tandem with spec.parallelism")];
 }
 
-/** A suspended Job without pods may be told where to run, and with what. */
+/** Returns the template's immutable part. A suspended Job without pods may change placement and resources. */
 function fixedTemplate({ template }: JobSpec, old: Job): PodTemplateSpec {
   const { startTime, active = 0, conditions = [] } = old.status ?? {};
   const rests = startTime === undefined ||

@@ -1,6 +1,6 @@
 import { quote } from "../go_text.ts";
 
-/** The closed intervals of `1,3-5`, or what is wrong with the text. */
+/** Parses an index list such as `1,3-5` into closed intervals, or returns an error message. */
 export function parseIntervals(text: string, completions: number): [number, number][] | string {
   const intervals: [number, number][] = [];
   for (const fragment of text === "" ? [] : text.split(",")) {

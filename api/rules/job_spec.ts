@@ -1,4 +1,4 @@
-/** A JobSpec, in a Job or in a CronJob's template. */
+/** Validates a JobSpec in a Job or in a CronJob's template. */
 import { duplicate, type FieldError, invalid, invalidBare, notSupported, required } from "../field_errors.ts";
 import type {
   JobSpec,
@@ -22,7 +22,7 @@ import {
 import { parseIntervals } from "./job_indexes.ts";
 import { validatePodTemplate } from "./pod_spec.ts";
 
-/** Beyond these, the status could not list the indexes. */
+/** Above these counts, the list of indexes may not fit in the status. */
 export const manyCompletions = 100_000;
 export const manyAtOnce = 10_000;
 const rulesMax = 20;

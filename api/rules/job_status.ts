@@ -1,4 +1,4 @@
-/** A Job's status, which any controller may write (`spec.managedBy`). @see KEP-4368 */
+/** Validates a Job's status, which an external controller may write (`spec.managedBy`). @see KEP-4368 */
 import { hasCondition } from "../conditions.ts";
 import { duplicate, type FieldError, invalid, invalidBare, required } from "../field_errors.ts";
 import type { Job, JobStatus } from "../gen/types.ts";
@@ -29,7 +29,7 @@ function validateCounts({ spec, status = {} }: Job, old: Job): FieldError[] {
       )
     ),
   ];
-  // An elastic Indexed Job forgets the successes of the indexes that it loses.
+  // Scaling down an elastic Indexed Job removes indexes, so `succeeded` may decrease.
   const isElastic = spec?.completionMode === "Indexed" && spec.completions === spec.parallelism;
   for (const name of isElastic ? ["failed"] as const : ["failed", "succeeded"] as const) {
     const count = status[name] ?? 0;

@@ -6,7 +6,7 @@ import { eachItem, qualifiedAt } from "./common.ts";
 
 type Term = Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">;
 
-/** Once, when the pod is made: labels that change later move nothing. */
+/** Merges the label keys into the selectors. This runs only on create, so later label changes have no effect. */
 export function mergeLabelKeys({ metadata, spec }: Pod): void {
   const terms: (Term | undefined)[] = [spec?.affinity?.podAffinity, spec?.affinity?.podAntiAffinity].flatMap((it) => [
     ...it?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
@@ -40,7 +40,7 @@ export function validateLabelKeys(term: Term, path: string): FieldError[] {
   const lastIndex = new Map(term.matchLabelKeys?.map((key, i) => [key, i]));
   const mismatched = new Set(term.mismatchLabelKeys);
   for (const [i, key] of (term.matchLabelKeys ?? []).entries()) {
-    // The merge itself has added the key to the selector once.
+    // One use is expected, because {@linkcode mergeLabelKeys} has added the key to the selector.
     if ((uses.get(key)?.length ?? 0) > 1 && lastIndex.get(key) === i) {
       errors.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
     }

@@ -1,4 +1,4 @@
-/** LimitRanges. */
+/** Defaults and validation for LimitRanges. */
 import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { LimitRange, LimitRangeItem } from "../gen/types.ts";
 import { parseQuantity } from "../quantity.ts";
@@ -11,7 +11,7 @@ export function defaultLimitRange({ spec }: LimitRange): void {
   for (const item of spec?.limits ?? []) {
     for (const list of lists) roundToMilli(item[list]);
     if (item.type !== "Container") continue;
-    // A limit defaults to the most there may be, a request to that limit, else to the least.
+    // The default limit falls back to max; the default request falls back to the default limit, then to min.
     const limits = { ...item.max, ...item.default };
     const requests = { ...item.min, ...limits, ...item.defaultRequest };
     if (Object.keys(limits).length > 0) item.default = limits;
@@ -56,10 +56,7 @@ function validateItem(given: LimitRangeItem, path: string): FieldError[] {
 
 type List = typeof lists[number];
 
-/**
- * Each row has a list that must not exceed another, the one under which the error is reported, and the message's name
- * for each.
- */
+/** Each row has a list that must not exceed another, the list to report the error under, and their display names. */
 const order: readonly (readonly [low: List, high: List, reported: List, lowText: string, highText: string])[] = [
   ["min", "max", "min", "min", "max"],
   ["min", "defaultRequest", "defaultRequest", "min", "default request"],

@@ -1,4 +1,4 @@
-/** ObjectMeta: names, labels, annotations, owners, finalizers, and what an update may not change. */
+/** Validates ObjectMeta: names, labels, annotations, owners, finalizers and immutable fields. */
 import { type FieldError, forbidden, invalid, required, tooLong } from "../field_errors.ts";
 import { byteLength, compareStrings } from "../go_text.ts";
 import type { ObjectMeta, OwnerReference } from "../gen/types.ts";
@@ -7,7 +7,7 @@ import { validateLabels } from "../labels.ts";
 import { dns1123Label, dns1123Subdomain, qualifiedName } from "../names.ts";
 import { each, eachItem, immutableText, nonNegative, unset } from "./common.ts";
 
-/** Keys and values of all annotations together. */
+/** The maximum total size of all annotation keys and values. */
 const annotationsBytesMax = 256 * 1024;
 
 export type NameRule = (name: string) => string[];
@@ -16,7 +16,7 @@ export const nameRules = { label: dns1123Label, subdomain: dns1123Subdomain } as
 export interface MetaRule {
   readonly namespaced: boolean;
   readonly name: NameRule;
-  /** Finalizers need no domain: so it is for custom resources, and for a few built-in kinds. */
+  /** Allows finalizers without a domain prefix, as custom resources and a few built-in kinds do. */
   readonly anyFinalizer?: boolean;
 }
 
@@ -25,7 +25,7 @@ export function validateMeta(given: ObjectMeta | undefined, rule: MetaRule, path
   const errors: FieldError[] = [];
   const { generateName } = meta;
   if (!unset(generateName)) {
-    // A base may end in a dash: what follows it is known to be fine.
+    // A trailing dash is allowed, because a valid suffix will be appended.
     const base = generateName.length > 1 && generateName.endsWith("-") ? `${generateName.slice(0, -2)}a` : generateName;
     errors.push(...each(rule.name(base), `${path}.generateName`, generateName));
   }
@@ -40,7 +40,7 @@ export function validateMeta(given: ObjectMeta | undefined, rule: MetaRule, path
   return errors;
 }
 
-/** For the kinds whose updates Kubernetes lets set any generateName. */
+/** Clears `generateName`, for kinds on which upstream does not validate it during updates. */
 export function withoutGenerateName(meta: ObjectMeta | undefined): ObjectMeta {
   return { ...meta, generateName: "" };
 }
@@ -60,7 +60,7 @@ function validateNamespace(meta: ObjectMeta, rule: MetaRule, path: string): Fiel
   return each(dns1123Label(meta.namespace), `${path}.namespace`, meta.namespace);
 }
 
-/** Validates the metadata that is checked alike for new and changed objects. */
+/** Runs the metadata checks that creates and updates share. */
 function validateCommon(meta: ObjectMeta | undefined, path: string): FieldError[] {
   return [
     ...validateLabels(meta?.labels, `${path}.labels`),
@@ -115,7 +115,6 @@ function validateFinalizers(finalizers: readonly string[], path: string): FieldE
   return errors;
 }
 
-/** Fields that stay as they are for an object's whole life. */
 const immutableFields = [
   "name",
   "namespace",
@@ -154,7 +153,7 @@ export function immutable(next: unknown, old: unknown, path: string): FieldError
   return equalJson(next, old) ? [] : [invalid(path, next, immutableText)];
 }
 
-/** The metadata of what is made from a template: labels and annotations, and nothing else. */
+/** Validates a template's metadata, which may contain only labels and annotations. */
 export function validateTemplateMeta(meta: ObjectMeta | undefined, path: string): FieldError[] {
   const { labels, annotations, ...others } = meta ?? {};
   return [

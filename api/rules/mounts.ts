@@ -1,4 +1,4 @@
-/** A container's volumeMounts and volumeDevices. */
+/** Validation of a container's volumeMounts and volumeDevices. */
 import { type FieldError, forbidden, invalid, notFound, required } from "../field_errors.ts";
 import type { Container, Volume, VolumeMount } from "../gen/types.ts";
 import { eachItem, ifSet, localDescendingPath, noBacksteps, optionalOneOf, repeats, unset } from "./common.ts";
@@ -24,7 +24,7 @@ export function validateMounts(container: Container, volumes: ReadonlyMap<string
     if (!unset(mount.subPath) && !unset(mount.subPathExpr)) {
       errors.push(invalid(`${at}.subPathExpr`, mount.subPathExpr, "subPathExpr and subPath are mutually exclusive"));
     }
-    // Kubernetes names the remaining fields without the mount's index.
+    // Upstream reports errors in the remaining fields without the mount's index.
     return errors.concat(validateOptions(mount, container, list));
   });
   return devices.length === 0 ? errors : [...errors, ...validateDevices(container, volumes, `${path}.volumeDevices`)];

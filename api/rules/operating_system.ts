@@ -73,7 +73,7 @@ export function validateWindowsOptions(options: WindowsSecurityContextOptions | 
 const netBiosName = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
 const dnsName = /^[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(\.[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$/;
 
-/** `USER` or `DOMAIN\USER`. */
+/** Validates a Windows user name of the form `USER` or `DOMAIN\USER`. */
 function userNameProblems(name: string): string[] {
   if (name === "") return ["runAsUserName cannot be an empty string"];
   if (/\p{Cc}/u.test(name)) return ["runAsUserName cannot contain control characters"];
@@ -93,7 +93,7 @@ function userNameProblems(name: string): string[] {
   return problems.map((problem) => `runAsUserName's ${problem}`);
 }
 
-/** HostProcess containers: all of a pod's or none, and only in the node's network. */
+/** Checks that either all or none of a pod's containers are HostProcess, and that such a pod uses `hostNetwork`. */
 export function validateHostProcess(spec: PodSpec, path: string): FieldError[] {
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
   const containers = containersWithPaths(spec, path);

@@ -1,4 +1,4 @@
-/** PersistentVolumes, by themselves and inline in a VolumeAttachment. */
+/** Runs the checks shared by PersistentVolumes and the inline specs of VolumeAttachments. */
 import { internalDiff } from "../internal_form.ts";
 import { persistentSourceFields } from "../internal_types.ts";
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
@@ -93,7 +93,7 @@ export function validateVolumeUpdate(
   { spec: old = {} }: PersistentVolume,
 ): FieldError[] {
   const errors = immutable(spec.volumeMode, old.volumeMode, "volumeMode");
-  // The secret for expansion may be given later.
+  // `controllerExpandSecretRef` may be added after creation.
   const { controllerExpandSecretRef: _, ...csi } = spec.csi ?? {};
   const compared = spec.csi && old.csi && old.csi.controllerExpandSecretRef === undefined ? { ...spec, csi } : spec;
   if (Object.keys(persistentSources).some((field) => !equalJson(record(compared)[field], record(old)[field]))) {

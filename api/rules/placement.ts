@@ -28,7 +28,7 @@ export function validateAffinity(affinity: Affinity | undefined, path: string): 
   for (const [i, term] of (node?.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
     const at = `${path}.nodeAffinity.preferred${during}[${i}]`;
     errors.push(...validateWeight(term.weight, `${at}.weight`));
-    // Wrong label values are let through here, since such a term can only fail to attract.
+    // Invalid label values are allowed here, since a preferred term that never matches is harmless.
     errors.push(...validateTerm(term.preference ?? {}, false, `${at}.preference`));
   }
   for (const kind of ["podAffinity", "podAntiAffinity"] as const) {
@@ -126,7 +126,7 @@ export function validateTolerations(tolerations: readonly Toleration[] | undefin
   return errors;
 }
 
-/** An update may add tolerations and change how long they last. */
+/** Allows an update only to add tolerations or change `tolerationSeconds`. */
 export function validateOnlyAdded(
   next: readonly Toleration[] | undefined,
   old: readonly Toleration[] | undefined,

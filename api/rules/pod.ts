@@ -1,4 +1,3 @@
-/** Pods. */
 import { copyField } from "../../base/objects.ts";
 import { internalDiff } from "../internal_form.ts";
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
@@ -166,7 +165,7 @@ function validateOnlyDeletedGates(next: PodSpec, old: PodSpec): FieldError[] {
   });
 }
 
-/** The new spec with every field that may change put back, so that what still differs may not. */
+/** Returns the new spec with all mutable fields reset to their old values. Any remaining difference is forbidden. */
 function withUpdatableFieldsOf(spec: PodSpec, old: PodSpec, errors: FieldError[]): PodSpec {
   const munged = clone(spec);
   for (const list of ["containers", "initContainers"] as const) {
@@ -195,7 +194,7 @@ function withUpdatableFieldsOf(spec: PodSpec, old: PodSpec, errors: FieldError[]
   return munged;
 }
 
-/** A gated pod may come to fit fewer nodes, never more: each term may gain requirements at its end. */
+/** Allows a gated pod's node affinity only to narrow, by appending requirements to existing terms. */
 function validateOnlyNarrowed(next: PodSpec, old: PodSpec): FieldError[] {
   const path = "spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms";
   const [terms = [], before = []] = [next, old].map(({ affinity }) =>
@@ -214,7 +213,7 @@ function validateOnlyNarrowed(next: PodSpec, old: PodSpec): FieldError[] {
     equalJson(list.slice(0, start.length), start);
   return before.flatMap((was, i) => {
     const term = terms[i] ?? {};
-    // An empty term fits no node at all.
+    // An empty term matches no node, so adding to it would widen the affinity.
     const narrows = equalJson(was, {})
       ? equalJson(term, {})
       : begins(term.matchExpressions, was.matchExpressions) && begins(term.matchFields, was.matchFields);

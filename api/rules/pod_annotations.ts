@@ -1,4 +1,4 @@
-/** Annotations that mean something on a pod or its template. */
+/** Validation of well-known annotations on pods and pod templates. */
 import { type FieldError, forbidden, invalid } from "../field_errors.ts";
 import type { AppArmorProfile, Pod, PodSpec, SeccompProfile } from "../gen/types.ts";
 import { quote } from "../go_text.ts";
@@ -72,7 +72,7 @@ function profileOf(annotation: string): AppArmorProfile | undefined {
   return { type: "Localhost", localhostProfile: annotation.slice("localhost/".length) };
 }
 
-/** Where both the annotation and the field name a profile, it must be the same. */
+/** Reports an error if the annotation and the field specify different profiles. */
 function mismatch(
   what: "seccomp" | "apparmor",
   annotation: string | undefined,
@@ -90,12 +90,12 @@ function mismatch(
 
 const derivedProfiles = new WeakSet<object>();
 
-/** Whether the profile was copied from an annotation in this request, which earns a warning. */
+/** Returns whether the profile was copied from an annotation in this request, which triggers a warning. */
 export function isDerivedProfile(profile: object | undefined): boolean {
   return profile !== undefined && derivedProfiles.has(profile);
 }
 
-/** A new pod's AppArmor annotations become fields, which is what kubelets read. */
+/** Copies a new pod's AppArmor annotations to the fields that kubelets read. */
 export function applyAppArmorAnnotations({ metadata, spec }: Pod): void {
   if (metadata?.annotations === undefined || spec === undefined || spec.os?.name === "windows") return;
   for (const { container } of containersWithPaths(spec, "")) {

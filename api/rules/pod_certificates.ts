@@ -1,4 +1,4 @@
-/** Trust bundles and certificates, as pods ask for them. */
+/** Validates a clusterTrustBundle projected volume source. */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { ClusterTrustBundleProjection, PodCertificateProjection } from "../gen/types.ts";
 import { validateLabelSelector } from "../labels.ts";
@@ -41,7 +41,7 @@ export function validateCertificateProjection(source: PodCertificateProjection, 
   ];
 }
 
-/** Kubernetes's own signers give a day at most. */
+/** Validates a certificate's signer and lifetime. `kubernetes.io` signers allow at most one day. */
 export function validateTerms(
   terms: { readonly signerName?: string; readonly maxExpirationSeconds?: number },
   at: string,

@@ -5,7 +5,7 @@ export interface ContainerWithPath {
   readonly path: string;
 }
 
-/** Init containers first, ephemeral ones last. @param path of the spec */
+/** Lists init, regular and ephemeral containers, in that order, with their paths. @param path the spec's path */
 export function containersWithPaths(spec: PodSpec, path: string): ContainerWithPath[] {
   const all: ContainerWithPath[] = [];
   for (const list of ["initContainers", "containers", "ephemeralContainers"] as const) {

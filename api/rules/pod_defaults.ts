@@ -25,7 +25,7 @@ function defaultPodSpec(spec: PodSpec): void {
   roundToMilli(spec.resources?.requests);
 }
 
-/** The field's old name stays in step with the new one, which leads. */
+/** Keeps the deprecated `serviceAccount` in sync with `serviceAccountName`, which takes precedence. */
 function defaultServiceAccount(spec: PodSpec): void {
   if (unset(spec.serviceAccountName)) {
     if (!unset(spec.serviceAccount)) spec.serviceAccountName = spec.serviceAccount;
@@ -40,7 +40,7 @@ export function defaultPodTemplate(template: PodTemplateSpec | undefined): void 
 
 /** Sets the defaults that only a Pod gets, so that a template stays as its author wrote it. */
 export function defaultPod(pod: Pod): void {
-  // An absent spec is Go's zero value: it gets its defaults and then fails for want of containers.
+  // As in Go, an absent spec is treated as empty: it is defaulted, then fails validation for having no containers.
   const spec = pod.spec ??= { containers: [] };
   for (const container of [...spec.containers ?? [], ...spec.initContainers ?? []]) {
     const limits = container.resources?.limits;
@@ -59,7 +59,7 @@ export function defaultPod(pod: Pod): void {
   defaultPodStatus(pod.status);
 }
 
-/** Pod-level resources take what they leave out from the containers' sums, then requests from limits. */
+/** Defaults missing pod-level resources from the containers' totals, then missing requests from the limits. */
 function defaultPodResources(spec: PodSpec): void {
   const { resources } = spec;
   if (resources === undefined || (resources.limits ?? resources.requests) === undefined) return;
@@ -86,7 +86,7 @@ function defaultContainer(container: Container): void {
   }
   if (unset(container.terminationMessagePath)) container.terminationMessagePath = "/dev/termination-log";
   if (unset(container.terminationMessagePolicy)) container.terminationMessagePolicy = "File";
-  // Upstream's Go structure always has this one, empty or not, so `resources: {}` is what everyone sees.
+  // Upstream always serializes this field, so clients expect `resources: {}`.
   container.resources ??= {};
   roundToMilli(container.resources.limits);
   roundToMilli(container.resources.requests);
@@ -100,12 +100,12 @@ function defaultContainer(container: Container): void {
   defaultLifecycle(container.lifecycle);
 }
 
-/** A registry, a path, then tag and digest. Each part is unambiguous, so matching is linear. */
+/** Matches a registry, path, tag and digest. No part is ambiguous, so matching takes linear time. */
 const imageReference =
   /^(?:[a-zA-Z0-9]+(?:(?:\.|-+)[a-zA-Z0-9]+)*(?::\d+)?\/)?[a-z0-9]+(?:(?:[._/]|__|-+)[a-z0-9]+)*(?::(\w[\w.-]{0,127}))?(@[A-Za-z][\w+.-]*:[0-9a-f]{32,})?$/;
 const imageLengthMax = 512;
 
-/** The tag of an image reference: `latest` when it names neither tag nor digest, "" for a digest alone or no reference. */
+/** Returns an image's tag: `latest` if it has neither tag nor digest, "" if it has only a digest or is invalid. */
 export function imageTag(image: string): string {
   const match = image.length > imageLengthMax || /^[0-9a-f]{64}$/.test(image) ? null : imageReference.exec(image);
   if (match === null) return "";

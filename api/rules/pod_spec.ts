@@ -1,4 +1,4 @@
-/** A PodSpec, wherever it stands. */
+/** Validation of a PodSpec, in a pod or a template. */
 import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import { byteLength } from "../go_text.ts";
 import type { PodResourceClaim, PodSpec, PodTemplateSpec } from "../gen/types.ts";
@@ -143,7 +143,6 @@ function validateHostNetwork(spec: PodSpec, path: string, isPod: boolean): Field
   return errors;
 }
 
-/** @param specPath of the spec */
 function validatePodResources(spec: PodSpec, specPath: string): FieldError[] {
   const { resources, overhead: _, ...bare } = spec;
   if (resources === undefined) return [];

@@ -9,7 +9,7 @@ import { immutable, validateMetaUpdate } from "./meta.ts";
 import { validatePodAnnotationUpdate } from "./pod_annotations.ts";
 import { roundToMilli } from "./resource_lists.ts";
 
-/** `podIP` and `podIPs` fill each other in; where they disagree, the older field wins. */
+/** Defaults a pod status, keeping `podIP` and `podIPs` in sync. If they disagree, `podIP` wins. */
 export function defaultPodStatus(status: PodStatus | undefined): void {
   if (status === undefined) return;
   for (const { allocatedResources } of status.containerStatuses ?? []) roundToMilli(allocatedResources);
@@ -18,7 +18,7 @@ export function defaultPodStatus(status: PodStatus | undefined): void {
   else if (!unset(first)) status.podIP = first;
 }
 
-/** The kubelet's path: spec and owners stay, the QoS class and observed generations cannot be lost. */
+/** Prepares a `/status` update: restores the spec and owners, and keeps an omitted QoS class or observed generation. */
 export function preparePodStatusUpdate(next: Pod, before: Pod): void {
   if (before.spec === undefined) delete next.spec;
   else next.spec = clone(before.spec);
@@ -164,7 +164,7 @@ function validateContainer(
 
 const healthStates = ["Healthy", "Unhealthy", "Unknown"];
 
-/** A container that must not run again does not come back. */
+/** Forbids a terminated container from leaving that state unless its restart policy allows a restart. */
 function validateTransitions(
   next: readonly ContainerStatus[],
   old: readonly ContainerStatus[] | undefined,

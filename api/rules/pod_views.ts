@@ -10,7 +10,7 @@ import { validateMetaUpdate } from "./meta.ts";
 import { validatePodSpec } from "./pod_spec.ts";
 import type { ViewRules } from "./types.ts";
 
-/** The pod as it was, under the new one's version and owners of fields, with the part of the spec that may change. */
+/** Resets `next` to the old pod, keeping its resourceVersion and managedFields, then applies `change` to the spec. */
 function keepAllBut(next: Pod, old: Pod, change: (spec: PodSpec, wanted: PodSpec) => void): void {
   const wanted = next.spec ?? { containers: [] };
   const { resourceVersion, managedFields } = next.metadata ?? {};
@@ -81,7 +81,7 @@ function validateResize(next: Pod, old: Pod): FieldError[] {
   return errors;
 }
 
-/** Ephemeral containers are added; what there is stays as it is. */
+/** Allows ephemeral containers to be added, but not changed or removed. */
 function validateEphemeral(next: Pod, old: Pod): FieldError[] {
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),

@@ -1,4 +1,4 @@
-/** ResourceQuotas. */
+/** Validation of ResourceQuotas. */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { ResourceQuota, ScopedResourceSelectorRequirement } from "../gen/types.ts";
 import { each } from "./common.ts";

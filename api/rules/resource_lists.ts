@@ -1,4 +1,4 @@
-/** Requests, limits and the names of resources. */
+/** Validation of resource requests, limits and names. */
 import { duplicate, type FieldError, forbidden, invalid, notFound, notSupported, required } from "../field_errors.ts";
 import type { CoreV1ResourceClaim, ResourceRequirements } from "../gen/types.ts";
 import { qualifiedName } from "../names.ts";
@@ -9,7 +9,7 @@ type ResourceList = Readonly<Record<string, string>>;
 type NameCheck = (name: string, path: string) => FieldError[];
 
 const containerResources = new Set(["cpu", "memory", "ephemeral-storage"]);
-/** Objects that a quota can count by these names. */
+/** Quota resource names that count objects. */
 const countedResources = new Set([
   "pods",
   "resourcequotas",
@@ -37,7 +37,7 @@ function isNative(name: string): boolean {
   return !name.includes("/") || name.includes("kubernetes.io/");
 }
 
-/** Such as `example.com/gpu`. */
+/** Returns whether the name is an extended resource, such as `example.com/gpu`. */
 export function isExtendedResource(name: string): boolean {
   return !isNative(name) && !name.startsWith("requests.") && qualifiedName(`requests.${name}`).length === 0;
 }
@@ -50,11 +50,11 @@ export function mayOvercommit(name: string): boolean {
   return isNative(name) && !isHugePages(name);
 }
 
-/** Resource amounts are kept in thousandths, rounded up. */
+/** Rounds each quantity up to milli precision, in place. */
 export function roundToMilli(list: Record<string, string> | undefined): void {
   for (const name in list) {
     const text = list[name] ?? "";
-    // Canonical text has a finer part only with these suffixes.
+    // In canonical text, only these suffixes can express a precision below milli.
     if (!/[nu]$|e-/.test(text)) continue;
     const { nanos, format } = parseQuantity(text);
     const milli = nanos < 0n ? (nanos - millionth + 1n) / millionth : (nanos + millionth - 1n) / millionth;
@@ -78,7 +78,7 @@ export function validateQuantity(name: string, text: string, path: string): Fiel
   return errors;
 }
 
-/** Any resource: a standard one, or one with a domain. */
+/** Validates that a resource name is either standard or domain-qualified. */
 export function validateResourceName(name: string, path: string): FieldError[] {
   const errors = each(qualifiedName(name), path, name);
   if (errors.length > 0 || name.includes("/") || name === "storage" || isQuotaResource(name)) return errors;
@@ -155,7 +155,7 @@ function validateClaims(
   declared: ReadonlySet<string>,
   path: string,
 ): FieldError[] {
-  // The requests that are used, by claim; "" stands for the whole claim.
+  // The request names seen so far for each claim; "" means the whole claim.
   const used = new Map<string, Set<string>>();
   return eachItem(claims, path, ({ name, request = "" }, at) => {
     if (name === "") return [required(at)];

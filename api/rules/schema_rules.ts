@@ -1,4 +1,4 @@
-/** Rules that follow from a kind's schema alone, for the kinds without more of their own. */
+/** Options that extend the default rules derived from a kind's schema. */
 import { type FieldError, required } from "../field_errors.ts";
 import { record } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
@@ -12,29 +12,30 @@ import type { RuleContext, Rules } from "./types.ts";
 export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
   /** The rule for the object's name; the default is a DNS subdomain. */
   readonly name?: NameRule;
-  /** The kind counts generations of these fields; none: metadata.generation is not used. */
+  /** The fields whose changes increment metadata.generation. If there are none, the kind has no generation. */
   readonly generationOf?: readonly string[];
   /** See {@linkcode MetaRule}. */
   readonly anyFinalizer?: boolean;
-  /** An update may set any generateName. */
+  /** Skips validation of `generateName` on updates. */
   readonly anyGenerateName?: boolean;
-  /** Top-level fields that stay as they were created. */
+  /** Immutable top-level fields. */
   readonly fixed?: readonly string[];
   setDefaults?(object: T): void;
-  /** Sets the fields that only the server decides, beside the status and the generation. */
+  /** Sets server-controlled fields other than the status and generation. */
   prepareForCreate?(object: T, context: RuleContext): void;
   prepareForUpdate?(next: T, old: T, context: RuleContext): void;
   prepareForStatusUpdate?(next: T, old: T, context: RuleContext): void;
-  /** The kind's own rules. Without them, fields that the schema requires must be there. @param old of an update */
+  /** Kind-specific validation. By default only required fields are checked. @param old undefined for a create */
   check?(object: T, old: T | undefined, context: RuleContext): FieldError[];
   checkUpdate?(next: T, old: T): FieldError[];
-  /** For a write to `/status`. */
+  /** Validates a write to `/status`. */
   checkStatus?(next: T, old: T): FieldError[];
 }
 
 /**
- * ObjectMeta, required fields, status apart from the rest, generations. A required field that is absent is Go's zero
- * value upstream: an empty string or list is refused, a zero number is not, an empty structure is refused for what it lacks.
+ * Builds rules that cover ObjectMeta, required fields, the status subresource and generations. An absent required field
+ * is treated as Go's zero value: an empty string or list is rejected, zero is accepted, and an empty struct is rejected
+ * if it has required fields.
  */
 export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {}): Rules {
   const metaRule = {
@@ -89,7 +90,7 @@ function isEmpty(value: unknown): boolean {
   return value === undefined || value === null || value === "" || (Array.isArray(value) && value.length === 0);
 }
 
-/** Required fields that are not there, outside metadata and status. */
+/** Reports missing required fields outside metadata and status. */
 export function missingFields(info: Pick<ResourceInfo, "type">, object: KubeObject): FieldError[] {
   const errors: FieldError[] = [];
   for (const field of schemaOf(info.type).fields.values()) {
@@ -139,7 +140,7 @@ function checkStructure(schema: TypeSchema, value: Record<string, unknown>, path
   for (const field of schema.fields.values()) checkField(field, value[field.name], `${path}.${field.name}`, errors);
 }
 
-/** Any name that can be one segment of a path: what RBAC's objects and APIServices may be called. */
+/** Validates a name that only has to be a valid URL path segment, as for RBAC objects and APIServices. */
 export function pathSegmentName(name: string): string[] {
   if (name === "." || name === "..") return [`may not be '${name}'`];
   return ["/", "%"].filter((mark) => name.includes(mark)).map((mark) => `may not contain '${mark}'`);

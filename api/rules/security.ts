@@ -1,4 +1,4 @@
-/** Security contexts of pods and containers. */
+/** Validation of pod and container security contexts. */
 import { duplicate, type FieldError, invalid, required, tooLong } from "../field_errors.ts";
 import type { AppArmorProfile, PodSpec, SeccompProfile, SecurityContext } from "../gen/types.ts";
 import { byteLength } from "../go_text.ts";
@@ -72,7 +72,7 @@ export function validatePodSecurity(spec: PodSpec, path: string): FieldError[] {
   ];
 }
 
-// Backtracks at worst quadratically: run on 253 characters at most.
+// This pattern can backtrack quadratically, so it is only run on names of up to 253 characters.
 const sysctlPattern = "^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
 const sysctlName = new RegExp(sysctlPattern);
 const ipcSysctl = /^(kernel[./](sem|shm|msg)|fs[./]mqueue[./])/;

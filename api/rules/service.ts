@@ -1,4 +1,4 @@
-/** Services. Cluster addresses and node ports are given out by the apiserver, after these rules. */
+/** Defaults and validation for Services. The apiserver allocates cluster IPs and node ports afterwards. */
 import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { Service, ServicePort, ServiceSpec } from "../gen/types.ts";
 import { validateLabels } from "../labels.ts";

@@ -1,11 +1,11 @@
-/** A Service's cluster IPs and IP families. The cluster has IPv4 alone. */
+/** Validates a Service's cluster IPs and IP families. The cluster supports only IPv4. */
 import { duplicate, type FieldError, invalid, required } from "../field_errors.ts";
 import type { ServiceSpec } from "../gen/types.ts";
 import { eachItem, optionalOneOf, repeats, unset } from "./common.ts";
 import { ipAt, repeatsFamily } from "./ip_fields.ts";
 import { hasManualEndpoints, isHeadless, needsAddress } from "./service_defaults.ts";
 
-/** Kubernetes checks these in stages, before all else, and reports only the first stage that fails. */
+/** Validates in stages, before any other check, and reports only the first failing stage, as upstream does. */
 export function validateAddresses(spec: ServiceSpec, old: ServiceSpec | undefined): FieldError[] {
   if (!needsAddress(spec)) return [];
   for (const stage of [validateFields, validatePolicy, validateConfigured]) {
@@ -86,7 +86,7 @@ function validateConfigured(spec: ServiceSpec): FieldError[] {
   ];
 }
 
-/** The first address and family of a Service are for life, unless it is or becomes an ExternalName. */
+/** Forbids changing a Service's primary cluster IP or IP family, unless its old or new type is ExternalName. */
 export function validateAddressChange(next: ServiceSpec, old: ServiceSpec): FieldError[] {
   if (!needsAddress(next) || !needsAddress(old)) return [];
   const fixed = isHeadless(next) || isHeadless(old) ? ["clusterIPs"] as const : ["clusterIPs", "ipFamilies"] as const;

@@ -13,7 +13,7 @@ function needsNodePorts(spec: ServiceSpec): boolean {
   return spec.type === "NodePort" || spec.type === "LoadBalancer";
 }
 
-/** Whether a load balancer must ask each node if it has endpoints. */
+/** Returns whether the Service needs a health check node port, so that its load balancer can find local endpoints. */
 export function needsHealthCheck(spec: ServiceSpec): boolean {
   return spec.type === "LoadBalancer" && spec.externalTrafficPolicy === "Local";
 }
@@ -43,7 +43,7 @@ export function setServiceDefaults(spec: ServiceSpec): void {
   if (spec.type === "LoadBalancer") spec.allocateLoadBalancerNodePorts ??= true;
 }
 
-/** An update that does not mention what the apiserver gave out keeps it, while the type still needs it. */
+/** Keeps the allocated cluster IPs and node ports that an update omits, if the Service type still needs them. */
 export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
   if (needsAddress(spec) && needsAddress(old)) {
     if (old.clusterIP !== undefined) spec.clusterIP ||= old.clusterIP;
@@ -53,7 +53,7 @@ export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
     spec.healthCheckNodePort ||= old.healthCheckNodePort;
   }
   if (!needsNodePorts(spec) || !needsNodePorts(old)) return;
-  // Where none are given out, leaving one out is how it is given back.
+  // With node port allocation disabled, omitting a node port releases it.
   if (spec.type === "LoadBalancer" && spec.allocateLoadBalancerNodePorts === false) return;
   const known = new Map((old.ports ?? []).map((port) => [port.name ?? "", port.nodePort ?? 0]));
   const used = new Set((spec.ports ?? []).map((port) => port.nodePort ?? 0));
@@ -63,7 +63,7 @@ export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
   }
 }
 
-/** Keeps clusterIP and clusterIPs saying the same, and names the IP families. */
+/** Keeps clusterIP and clusterIPs in sync, and defaults the IP families. */
 export function normalizeAddresses(spec: ServiceSpec, old: ServiceSpec | undefined): void {
   const isNew = spec.clusterIP !== old?.clusterIP && equalJson(spec.clusterIPs, old?.clusterIPs);
   if (!unset(spec.clusterIP) && (isNew || spec.clusterIPs === undefined)) spec.clusterIPs = [spec.clusterIP];
@@ -71,12 +71,12 @@ export function normalizeAddresses(spec: ServiceSpec, old: ServiceSpec | undefin
   const isManual = hasManualEndpoints(spec);
   spec.ipFamilyPolicy ??= old?.ipFamilyPolicy ?? (isManual ? "RequireDualStack" : "SingleStack");
   const isSingle = spec.ipFamilyPolicy === "SingleStack";
-  // Asking for a single stack, and changing nothing else, gives the second family up.
+  // Switching to SingleStack without editing `ipFamilies` drops the second family.
   if (isSingle && spec.ipFamilies !== undefined && equalJson(spec.ipFamilies, old?.ipFamilies)) {
     spec.ipFamilies = spec.ipFamilies.slice(0, 1);
   }
   const isReduced = spec.ipFamilies?.length === 1 && old?.ipFamilies?.length === 2;
-  // An IPv6 address names no family that this cluster has, and is refused.
+  // Do not default the family for an IPv6 address, which validation rejects.
   if (spec.ipFamilies === undefined && spec.clusterIP?.includes(":")) return;
   const [first, second] = spec.ipFamilies ??= ["IPv4"];
   if (isManual && !isSingle && !isReduced && second === undefined) {
@@ -84,12 +84,12 @@ export function normalizeAddresses(spec: ServiceSpec, old: ServiceSpec | undefin
   }
 }
 
-/** Headless and without a selector: its endpoints are made by hand, and may be of any family. */
+/** Returns whether the Service is headless without a selector, so its user-managed endpoints may be of any family. */
 export function hasManualEndpoints(spec: ServiceSpec): boolean {
   return isHeadless(spec) && spec.selector === undefined;
 }
 
-/** A change of type leaves behind what only the old type had, where the author did not set it anew. */
+/** When the type changes, clears the fields that only the old type uses, unless the update also changed them. */
 export function dropTypeDependentFields(spec: ServiceSpec, old: ServiceSpec): void {
   if (needsAddress(old) && !needsAddress(spec) && spec.clusterIP === old.clusterIP) {
     delete spec.clusterIP;

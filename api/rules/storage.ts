@@ -1,4 +1,4 @@
-/** The kinds of storage.k8s.io. */
+/** Validation of the storage.k8s.io kinds. */
 import { duplicate, type FieldError, forbidden, invalid, required, tooLong } from "../field_errors.ts";
 import type {
   CSIDriver,
@@ -195,7 +195,7 @@ export function validateAttachmentStatus({ status }: VolumeAttachment): FieldErr
     ...(["attachError", "detachError"] as const).flatMap((field) => {
       const { message, errorCode = 0 } = status?.[field] ?? {};
       return [
-        // The limit is a kilobyte; upstream's message names another.
+        // The real limit is 1 KiB, but upstream's message states `mapBytesMax`.
         ...maxBytes(message, volumeErrorBytesMax, "").map(() => tooLong(`status.${field}.message`, mapBytesMax)),
         ...each(errorCode < 0 ? [rangeText(0, 2 ** 31 - 1)] : [], `status.${field}.errorCode`, errorCode),
       ];

@@ -14,14 +14,14 @@ export class TypeWalk {
   readonly #lists: ReadonlySet<string>;
   readonly #leadingFields = new Map<string, readonly FieldSchema[]>();
 
-  /** @param lists types of which whole lists are wanted @param skipped types that are not looked into */
+  /** @param lists types to return as whole lists @param skipped types whose fields are not searched */
   constructor(structures: Iterable<string>, lists: Iterable<string> = [], skipped: Iterable<string> = []) {
     this.#structures = new Set(structures);
     this.#lists = new Set(lists);
     for (const type of skipped) this.#leadingFields.set(type, []);
   }
 
-  /** Outer ones come before those inside them. */
+  /** Returns all occurrences in `object`, parents before their children. */
   find(object: object, type: string): Occurrence[] {
     const found: Occurrence[] = [];
     for (const field of this.#fieldsOf(type)) this.#visit(field.type, (object as Json)[field.name], field.name, found);
@@ -46,7 +46,7 @@ export class TypeWalk {
   #fieldsOf(type: string): readonly FieldSchema[] {
     const known = this.#leadingFields.get(type);
     if (known !== undefined) return known;
-    this.#leadingFields.set(type, []); // ends the recursion of JSONSchemaProps
+    this.#leadingFields.set(type, []); // placeholder that stops recursive types such as JSONSchemaProps
     const fields = [...schemaOf(type).fields.values()].filter((field) => {
       const inner = elementType(field.type);
       return inner.kind === "ref" &&

@@ -1,39 +1,39 @@
 import type { FieldError } from "../field_errors.ts";
 import type { KubeObject } from "../meta.ts";
 
-/** The inputs of a rule beside the objects. */
+/** The context that rules receive in addition to the objects. */
 export interface RuleContext {
   /** Unix time in milliseconds. */
   readonly now: number;
-  /** Endpoints inside 127.0.0.0/8 are real here: the loopback network. Nowhere else. */
+  /** Whether endpoints in 127.0.0.0/8 are allowed. True only if the cluster uses the loopback network. */
   readonly allowLoopbackEndpoints: boolean;
 }
 
 /** Rules of an update through a sub-resource. */
 export interface ViewRules {
-  /** Takes back everything that is not this sub-resource's, and counts the generation. */
+  /** Reverts changes outside this subresource and updates the generation. */
   prepare(next: KubeObject, old: KubeObject): void;
   validate(next: KubeObject, old: KubeObject): FieldError[];
 }
 
 /**
- * Defaulting and validation of one kind, as pure functions. What is called `next` may be changed by the functions that
- * return nothing; `old` never is. Objects come out of the codec, so every field has its schema's type.
+ * Defaulting and validation for one kind. Functions that return nothing may modify `next`, but never `old`. Objects
+ * have been decoded by the codec, so every field has its schema's type.
  *
  * A create runs setDefaults, prepareForCreate, (admission,) validate. An update runs setDefaults, prepareForUpdate,
  * (admission,) validateUpdate. An update of `/status` runs prepareForStatusUpdate, validateStatusUpdate.
  *
- * `T` is what the kind's schema makes of an object. Functions are looked up by resource, so each gets its own type.
+ * `T` is the decoded object's type. Rules are looked up by resource, so they always receive their own type.
  */
 export interface Rules<T extends KubeObject = KubeObject> {
   setDefaults(object: T): void;
-  /** Sets what only the server decides: an initial status, generation 1 where the kind counts generations. */
+  /** Sets server-controlled fields: the initial status, and generation 1 if the kind has generations. */
   prepareForCreate(object: T, context: RuleContext): void;
-  /** Takes back what this path cannot change (status), and counts the generation. */
+  /** Reverts changes to the status and updates the generation. */
   prepareForUpdate(next: T, old: T, context: RuleContext): void;
-  /** Takes back everything but status and harmless metadata. */
+  /** Reverts all changes except to the status and permitted metadata. */
   prepareForStatusUpdate(next: T, old: T, context: RuleContext): void;
-  /** For `/approval`, which CertificateSigningRequests alone have. */
+  /** Prepares a write to `/approval`, which only CertificateSigningRequests have. */
   prepareForApproval?(next: T, old: T, context: RuleContext): void;
   validateApproval?(next: T, old: T, context: RuleContext): FieldError[];
   /** Sub-resources, by name, that change one part of the object. */
@@ -41,6 +41,6 @@ export interface Rules<T extends KubeObject = KubeObject> {
   validate(object: T, context: RuleContext): FieldError[];
   validateUpdate(next: T, old: T, context: RuleContext): FieldError[];
   validateStatusUpdate(next: T, old: T, context: RuleContext): FieldError[];
-  /** metadata.generation counts changes of what is wanted. */
+  /** Whether metadata.generation counts changes to the desired state. */
   readonly hasGeneration: boolean;
 }

@@ -1,4 +1,4 @@
-/** Where a volume's data are: the sources that pods and PersistentVolumes have in common. */
+/** Validates the volume sources that pods and PersistentVolumes share. */
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type {
   AzureDiskVolumeSource,
@@ -36,7 +36,7 @@ export type SourceChecks<T> = {
 const forbiddenAs: Readonly<Record<string, string>> = { cephfs: "cephFS", downwardAPI: "downwarAPI" };
 const checkedAs: Readonly<Record<string, string>> = { gcePersistentDisk: "persistentDisk" };
 
-/** Exactly one source, and a valid one. @param name of the volume */
+/** Checks that a volume has exactly one source, and validates it. @param name the volume's name */
 export function validateOneSource<T extends object>(
   volume: T,
   checks: SourceChecks<T>,
@@ -93,7 +93,7 @@ function iscsiName(name: string, path: string, hint: string): FieldError[] {
   return name.length <= 4096 && pattern.test(name) ? [] : [invalid(path, name, "must be valid format")];
 }
 
-/** @param inPod the words and places of errors differ between pods and PersistentVolumes */
+/** @param inPod false for a PersistentVolume, whose errors have different messages and paths */
 function iscsi(source: ISCSIVolumeSource, path: string, volumeName: string, inPod = true): FieldError[] {
   const { initiatorName: initiator, targetPortal: portal } = source;
   const nameAt = (name: string, at: string) => iscsiName(name, at, inPod ? " starting with iqn, eui, or naa" : "");
@@ -178,7 +178,7 @@ function azureDisk(source: AzureDiskVolumeSource, path: string): FieldError[] {
 
 type WithSecret = { readonly secretRef?: SecretReference };
 
-/** @param fields of the reference that must be there: a pod's has no namespace */
+/** @param fields the reference's required fields; in a pod it has no namespace */
 function secretRef({ secretRef }: WithSecret, path: string, ...fields: ("name" | "namespace")[]): FieldError[] {
   return secretRef === undefined ? [] : requiredFields(secretRef, `${path}.secretRef`, ...fields);
 }

@@ -1,4 +1,4 @@
-/** The volumes of a pod. */
+/** Validation of a pod's volumes. */
 import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type {
   DownwardAPIVolumeFile,
@@ -105,7 +105,7 @@ export function validateVolumes(volumes: readonly Volume[], path: string, podNam
 }
 
 function validateInPod({ name, ephemeral, image }: Volume, podName: string, path: string): FieldError[] {
-  // A template may leave it to a higher-level tool to fill the reference in.
+  // Only pods need the image reference: in a template, a higher-level tool may fill it in later.
   if (image !== undefined) return requiredFields(image, `${path}.image`, "reference");
   if (ephemeral === undefined || podName === "" || name === "") return [];
   const claim = `${podName}-${name}`;

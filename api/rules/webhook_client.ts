@@ -1,4 +1,4 @@
-/** How an admission or conversion webhook is reached. */
+/** Validates the client configuration of an admission or conversion webhook. */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { AdmissionregistrationV1WebhookClientConfig as WebhookClientConfig } from "../gen/types.ts";
 import { dns1035Label, dns1123Subdomain, portNumber } from "../names.ts";
@@ -31,7 +31,7 @@ function pathProblems(path: string): string[] {
 /** RFC 3986, appendix B. */
 const urlParts = /^(?:([a-zA-Z][\w+.-]*):)?(?:\/\/(?:([^/?#]*)@)?([^/?#]*))?[^?#]*(?:\?([^#]*))?(?:#(.*))?$/s;
 
-/** No credentials, no query, no fragment: only a place. */
+/** Validates a webhook URL: it must be https, without credentials, query or fragment. */
 function validateUrl(url: string, path: string): FieldError[] {
   const [, scheme = "", user, host = "", query = "", fragment = ""] = urlParts.exec(url) ?? [];
   const form = "; desired format: https://host[/path]";

@@ -1,7 +1,4 @@
-/**
- * This module has the rules of every kind that makes pods from a template: it must select them, and they must be able
- * to run.
- */
+/** Validation shared by all kinds with a pod template: the selector must match it, and its pods must be valid. */
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { IntOrString, LabelSelector, PodTemplateSpec } from "../gen/types.ts";
 import { matchesLabelSelector, validateLabelSelector } from "../labels.ts";
@@ -30,7 +27,7 @@ export function validateSelected({ selector, template }: Selected, path: string)
   ];
 }
 
-/** @param kind as upstream says it: a ReplicaSet is a deployment */
+/** @param kind the kind named in messages; upstream uses "deployment" for ReplicaSets too */
 export function validateSelector(selector: LabelSelector | undefined, path: string, kind: string): FieldError[] {
   if (selector === undefined) return [required(path)];
   const errors = validateLabelSelector(selector, path);
@@ -38,7 +35,7 @@ export function validateSelector(selector: LabelSelector | undefined, path: stri
   return errors;
 }
 
-/** A missing selector can be used, and selects nothing. */
+/** Returns whether a selector can be evaluated. A missing one can, and matches nothing. */
 export function isUsable(selector: LabelSelector | undefined): boolean {
   return selector === undefined || validateLabelSelector(selector, "").length === 0;
 }
@@ -57,9 +54,9 @@ export function mismatch(labels: Readonly<Record<string, string>> | undefined, p
   return invalid(at, labels, text);
 }
 
-/** The template of pods that never end. @param kind that is named in messages */
+/** Validates the pod template of a long-running workload. @param kind the kind named in messages */
 export function validateTemplate(template: PodTemplateSpec | undefined, path: string, kind: string): FieldError[] {
-  // Go's zero value gets its defaults, and then has no containers.
+  // Upstream treats a missing template as an empty one, which fails for having no containers.
   if (template === undefined) return [required(`${path}.spec.containers`)];
   const errors = validatePodTemplate(template, path);
   const policy = template.spec?.restartPolicy;
@@ -72,7 +69,7 @@ export function validateTemplate(template: PodTemplateSpec | undefined, path: st
 }
 
 export function isZero(value: IntOrString): boolean {
-  // Text that is no number or percentage counts as zero, too.
+  // A string that is not a number or percentage also counts as zero.
   return Number(/^[-+]?\d+(?=%?$)/.exec(String(value))?.[0] ?? 0) === 0;
 }
 
@@ -88,7 +85,7 @@ export interface Counts {
   terminatingReplicas?: number;
 }
 
-/** @param parts counts of some of the replicas @param ready how the message names the ready ones */
+/** @param parts the counts that must not exceed `replicas` @param ready the message's name for `readyReplicas` */
 export function validateCounts(
   status: Counts,
   parts: readonly (keyof Counts)[],

@@ -14,7 +14,7 @@ export function count(value: unknown): number {
   return Object.keys(record(value)).length;
 }
 
-/** `a=1,b in (x,y)`, `<none>` when empty: a LabelSelector or a plain map. */
+/** Formats a LabelSelector or label map as `a=1,b in (x,y)`, or `<none>` if it is empty. */
 export function selectorText(selector: unknown): string {
   const { matchLabels, matchExpressions, ...plain } = record(selector);
   const labels = matchLabels === undefined && matchExpressions === undefined ? plain : record(matchLabels);
@@ -40,14 +40,14 @@ export function selectorText(selector: unknown): string {
   return parts.length === 0 ? "<none>" : parts.join(",");
 }
 
-/** The first `max` items, then how many more there are. */
+/** Joins the first `max` items and appends the number of remaining ones. */
 export function firstFew(list: readonly string[], max: number, none = "<unset>"): string {
   if (list.length === 0) return none;
   const shown = list.slice(0, max).join(",");
   return list.length > max ? `${shown} + ${list.length - max} more...` : shown;
 }
 
-/** A value, or what stands for none. */
+/** Formats a number or string, or returns the placeholder `none` if it is empty. */
 export function orElse(value: unknown, none: string): string {
   return typeof value === "number" ? String(value) : text(value) || none;
 }
@@ -65,7 +65,7 @@ export function templateContainers(object: Json): { names: string; images: strin
   };
 }
 
-/** The wide columns of whatever has a pod template. */
+/** The `-o wide` columns of kinds with a pod template. */
 export const templateColumns = ["Containers*", "Images*", "Selector*"] as const;
 
 export function templateCells(object: Json): string[] {

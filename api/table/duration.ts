@@ -1,4 +1,4 @@
-/** Ages as `kubectl get` shows them: two units at most, coarser with age (apimachinery duration.HumanDuration). */
+/** Formats an age as `kubectl get` does, with at most two units. @see apimachinery duration.HumanDuration */
 export function humanDuration(milliseconds: number): string {
   const seconds = Math.trunc(milliseconds / 1000);
   if (seconds < -1) return "<invalid>";
@@ -22,7 +22,7 @@ function two(large: number, largeUnit: string, small: number, smallUnit: string)
   return small === 0 ? `${large}${largeUnit}` : `${large}${largeUnit}${small}${smallUnit}`;
 }
 
-/** @param timestamp RFC 3339, or anything else for unknown */
+/** Formats the age of an RFC 3339 timestamp, or returns `<unknown>` for any other value. */
 export function since(timestamp: unknown, now: number): string {
   if (typeof timestamp !== "string" || timestamp === "") return "<unknown>";
   const then = Date.parse(timestamp);

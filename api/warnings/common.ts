@@ -3,7 +3,7 @@ import type { KubeObject } from "../meta.ts";
 import { dns1123Label } from "../names.ts";
 import { canonicalQuantity, parseMilli, tryParseQuantity } from "../quantity.ts";
 
-/** Bytes come whole. @param resources a list of resources, some of which are counted in bytes */
+/** Warns about fractional byte quantities. @param names the resources that are measured in bytes */
 export function fractionalBytes(
   resources: Readonly<Record<string, string>> | undefined,
   names: readonly string[],
@@ -18,7 +18,7 @@ export function fractionalBytes(
   });
 }
 
-/** @param of what the name becomes a part of */
+/** Warns if the object's name is not a DNS label. @param of what the name is used in, for the message */
 export function hostnameWarnings({ metadata }: KubeObject, of = "Pod names and hostnames"): string[] {
   const problems = dns1123Label(metadata?.name ?? "");
   if (problems.length === 0) return [];
@@ -28,7 +28,7 @@ export function hostnameWarnings({ metadata }: KubeObject, of = "Pod names and h
   ];
 }
 
-/** Annotations that something else has replaced. */
+/** Warns about deprecated annotations. @param replaced the message for each annotation */
 export function oldAnnotations(
   { metadata }: KubeObject,
   replaced: Readonly<Record<string, string>>,
@@ -40,7 +40,7 @@ export function oldAnnotations(
     .map((name) => `${path}[${name}]: ${replaced[name]}`);
 }
 
-/** Whether the spec has changed. An update that leaves it as it is gets no warning again. */
+/** Returns whether the object is new or its spec changed. Other updates do not repeat warnings. */
 export function isNewGeneration(next: KubeObject, old: KubeObject | null): boolean {
   return old === null || next.metadata?.generation !== old.metadata?.generation;
 }

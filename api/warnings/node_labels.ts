@@ -1,7 +1,7 @@
 import type { LabelSelector, NodeSelector, NodeSelectorTerm } from "../gen/types.ts";
 import { labelValue } from "../names.ts";
 
-/** Labels of nodes that have newer names, and what upstream says of them. */
+/** Deprecated node labels and upstream's warning for each. */
 const deprecated: ReadonlyMap<string, string> = new Map([
   ["beta.kubernetes.io/arch", 'deprecated since v1.14; use "kubernetes.io/arch" instead'],
   ["beta.kubernetes.io/os", 'deprecated since v1.14; use "kubernetes.io/os" instead'],
@@ -16,23 +16,23 @@ const deprecated: ReadonlyMap<string, string> = new Map([
   ["node-role.kubernetes.io/master", 'use "node-role.kubernetes.io/control-plane" instead'],
 ]);
 
-/** @param text makes the warning from the label and what is said of it */
+/** Warns about deprecated node labels. @param text builds the warning from the label and its deprecation message */
 export function oldNodeLabels(
   labels: readonly string[],
-  text: (label: string, said: string) => string,
+  text: (label: string, deprecation: string) => string,
 ): string[] {
   return labels.flatMap((label) => {
-    const said = deprecated.get(label);
-    return said === undefined ? [] : [text(label, said)];
+    const deprecation = deprecated.get(label);
+    return deprecation === undefined ? [] : [text(label, deprecation)];
   });
 }
 
-/** A key of a list of expressions: each says itself which label it is about. */
+/** Warns if a match expression's key is a deprecated node label. The warning names the label. */
 export function oldNodeLabelKey(label: string | undefined, path: string): string[] {
-  return oldNodeLabels([label ?? ""], (key, said) => `${path}: ${key} is ${said}`);
+  return oldNodeLabels([label ?? ""], (key, deprecation) => `${path}: ${key} is ${deprecation}`);
 }
 
-/** @param isPreferred where a value that no label can have is taken, it is worth a word */
+/** @param isPreferred also warn about invalid label values, which validation allows in preferred terms */
 export function nodeTermWarnings(term: NodeSelectorTerm | undefined, path: string, isPreferred = false): string[] {
   return (term?.matchExpressions ?? []).flatMap(({ key, values = [] }, i) => [
     ...oldNodeLabelKey(key, `${path}.matchExpressions[${i}].key`),
@@ -50,12 +50,15 @@ export function nodeSelectorWarnings(selector: NodeSelector | undefined, path: s
   );
 }
 
-/** A selector of nodes in the form of one of objects. */
+/** Warns about deprecated node labels in a LabelSelector that selects nodes. */
 export function nodeLabelSelectorWarnings(selector: LabelSelector | undefined, path: string): string[] {
   return [
     ...(selector?.matchExpressions ?? []).flatMap(({ key }, i) =>
       oldNodeLabelKey(key, `${path}.matchExpressions[${i}].key`)
     ),
-    ...oldNodeLabels(Object.keys(selector?.matchLabels ?? {}), (key, said) => `${path}.matchLabels.${key}: ${said}`),
+    ...oldNodeLabels(
+      Object.keys(selector?.matchLabels ?? {}),
+      (key, deprecation) => `${path}.matchLabels.${key}: ${deprecation}`,
+    ),
   ];
 }

@@ -19,13 +19,13 @@ const bytes = ["memory", "ephemeral-storage"];
 const noSelector = "a null labelSelector results in matching no pod";
 const seccomp = 'non-functional in v1.27+; use the "seccompProfile" field instead';
 
-/** Warns of settings that are valid but hardly meant. Upstream does not warn when a pod is updated. */
+/** Warns about settings that are valid but probably mistakes. Like upstream, it is silent on updates. */
 export function podWarnings(pod: Pod, old: Pod | null): string[] {
   if (old !== null) return [];
   return [...hostnameWarnings(pod, "the Pod's hostname"), ...specWarnings(pod.spec, pod.metadata, "")];
 }
 
-/** The same of what pods are made from. @param path where the template is: `spec.template` */
+/** Like {@linkcode podWarnings}, for a pod template. @param path the template's path, such as `spec.template` */
 export function templateWarnings(template: PodTemplateSpec | undefined, path: string): string[] {
   return specWarnings(template?.spec, template?.metadata, `${path}.`);
 }
@@ -40,9 +40,12 @@ function specWarnings(
   const object = { metadata: metadata ?? {} };
   const annotations = `${at}metadata.annotations`;
   const containers = containersOf(spec, path);
-  const oldAnnotation = (name: string, said: string) => oldAnnotations(object, { [name]: said }, annotations);
+  const oldAnnotation = (name: string, message: string) => oldAnnotations(object, { [name]: message }, annotations);
   return [
-    ...oldNodeLabels(Object.keys(spec.nodeSelector ?? {}), (key, said) => `${path}.nodeSelector[${key}]: ${said}`),
+    ...oldNodeLabels(
+      Object.keys(spec.nodeSelector ?? {}),
+      (key, message) => `${path}.nodeSelector[${key}]: ${message}`,
+    ),
     ...nodeAffinity(spec.affinity, `${path}.affinity.nodeAffinity`),
     ...(spec.topologySpreadConstraints ?? []).flatMap(({ topologyKey, labelSelector }, i) => [
       ...oldNodeLabelKey(topologyKey, `${path}.topologySpreadConstraints[${i}].topologyKey`),
@@ -107,7 +110,7 @@ function containersOf(spec: PodSpec, path: string): ContainerAtPath[] {
   );
 }
 
-/** Each item whose key an earlier one has. */
+/** Returns a warning for each item whose key duplicates an earlier item's. */
 function repeated<T>(
   list: readonly T[] | undefined,
   keyOf: (item: T) => string | undefined,
@@ -123,7 +126,7 @@ function repeated<T>(
   });
 }
 
-/** A second definition is fine where it builds on the first: `PATH=$(PATH):/more`. */
+/** Warns about redefined variables, unless the new value extends the old one, as in `PATH=$(PATH):/more`. */
 function hiddenVariables({ env }: ContainerAtPath["container"], path: string): string[] {
   if (env === undefined) return [];
   const seen = new Set<string>();
@@ -136,7 +139,7 @@ function hiddenVariables({ env }: ContainerAtPath["container"], path: string): s
   });
 }
 
-/** More would not fit into a response, and comparing all pairs is quadratic. */
+/** Limits the comparisons per port, which are quadratic. More warnings would not fit in a response anyway. */
 const clashesMax = 16;
 
 function portWarnings(containers: readonly ContainerAtPath[]): string[] {
@@ -179,7 +182,7 @@ function clash(a: ContainerPort, b: ContainerPort): string | null {
   return aPort === bPort && (aIp === "") !== (bIp === "") ? "dangerously ambiguous" : null;
 }
 
-/** As Go prints the struct. */
+/** Formats a port as Go prints the struct. */
 function goText({ name = "", hostPort = 0, containerPort, protocol = "TCP", hostIP = "" }: ContainerPort): string {
   return `{Name:${name} HostPort:${hostPort} ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`;
 }

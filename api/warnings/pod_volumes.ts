@@ -2,7 +2,7 @@ import type { PersistentVolumeClaimSpec, Volume, VolumeProjection } from "../gen
 import { quote } from "../go_text.ts";
 import { fractionalBytes } from "./common.ts";
 
-/** Kinds of volumes that are taken and do nothing, or soon will not, and what upstream says of them. */
+/** Deprecated or non-functional volume types that are still accepted, and upstream's warning for each. */
 const oldVolumeKinds = {
   photonPersistentDisk: "deprecated in v1.11, non-functional in v1.16+",
   gitRepo: "deprecated in v1.11, and disabled by default in v1.33+",
@@ -16,10 +16,10 @@ const oldVolumeKinds = {
 } as const;
 const oldKinds = Object.entries(oldVolumeKinds);
 
-/** Upstream's paths have Go's names in them. */
+/** Upstream's warning paths use the Go spelling for these fields. */
 const pathNames: Readonly<Record<string, string>> = { storageos: "storageOS" };
 
-/** @param source a volume, or what describes one @param path of the source */
+/** Warns about deprecated volume types. @param source a pod volume or a PersistentVolume spec */
 export function oldVolumeWarnings(source: object, path: string): string[] {
   return oldKinds.filter(([kind]) => Object.hasOwn(source, kind))
     .map(([kind, said]) => `${path}.${pathNames[kind] ?? kind}: ${said}`);
@@ -51,10 +51,10 @@ interface VolumeFile {
   readonly source?: Source;
 }
 
-/** Put into words only where something is wrong: every pod has a projected volume. */
+/** A file's source. It is formatted only for a warning, because every pod has a projected volume. */
 type Source = readonly [kind: string, name?: string];
 
-/** Files of one volume that hide each other, or that want to be a file and a directory. */
+/** Warns about paths in one volume that are duplicates, or are used as both a file and a directory. */
 function overlappingPaths({ name, configMap, secret, downwardAPI, projected }: Volume): string[] {
   const warnings: string[] = [];
   function check(of: Source, placed: readonly VolumeFile[] = []): void {

@@ -1,4 +1,4 @@
-/** Sums up the statuses in the members into that of the template, so that tools which wait for a rollout work on the hub. */
+/** Aggregates the members' statuses into the template's, so that tools that wait for a rollout work on the hub. */
 import { type Condition, type NewCondition, setConditions } from "../../api/conditions.ts";
 import { clone, dig, items, type Json, record, text, whole } from "../../api/json_value.ts";
 import { formatTime } from "../../api/time.ts";
@@ -9,7 +9,7 @@ import { conditionIn, holds } from "./health.ts";
 import { keyOfKind, setPath } from "./kinds.ts";
 
 export interface Report extends MemberStatus {
-  /** The member has a share of the template, and is not just keeping or giving up replicas. */
+  /** Whether the member is assigned a share, as opposed to only retaining or draining replicas. */
   readonly isTarget: boolean;
   readonly share: number;
 }
@@ -17,10 +17,10 @@ export interface Report extends MemberStatus {
 export interface Aggregation {
   readonly kind: Kind;
   readonly template: Readonly<Template>;
-  /** A member that is not Ready reports no status and the health Unknown, as does one that lacks the newest template. */
+  /** Members that are not Ready, or lack the latest template, report no status and Unknown health. */
   readonly reports: readonly Report[];
   readonly isDivided: boolean;
-  /** The placement has the template's replicas and its policy's members. */
+  /** Whether the placement reflects the template's current replica count and policy. */
   readonly isScheduled: boolean;
   readonly now: number;
 }
@@ -28,7 +28,7 @@ export interface Aggregation {
 const replicaCounts = ["replicas", "readyReplicas", "availableReplicas"];
 const setCounts = [...replicaCounts, "fullyLabeledReplicas"];
 
-/** Fields that are added up. Those of other kinds are copied from the member that is furthest behind. */
+/** Status fields that are summed across members. Other kinds copy the status of the slowest member. */
 const summedFields: Readonly<Record<string, readonly string[]>> = {
   "apps/Deployment": [...replicaCounts, "updatedReplicas", "unavailableReplicas"],
   "apps/StatefulSet": [...replicaCounts, "updatedReplicas", "currentReplicas"],
@@ -47,7 +47,10 @@ const summedFields: Readonly<Record<string, readonly string[]>> = {
   "autoscaling/HorizontalPodAutoscaler": ["currentReplicas", "desiredReplicas"],
 };
 
-/** Helm takes more replicas than the spec has for an unfinished rollout, and Helm 3 looks for a Deployment's ReplicaSet. */
+/**
+ * Detects Helm releases, which need special handling: Helm treats surplus replicas as an unfinished rollout, and Helm 3
+ * looks for a Deployment's ReplicaSet.
+ */
 export function isHelmRelease({ metadata }: Readonly<Template>): boolean {
   return metadata?.labels?.["app.kubernetes.io/managed-by"] === "Helm";
 }
@@ -97,7 +100,7 @@ function pick(object: Json | undefined, fields: readonly string[]): Json {
   return Object.fromEntries(Object.entries(object ?? {}).filter(([field]) => fields.includes(field)));
 }
 
-/** In ascending order. */
+/** Returns the non-empty timestamps in `field`, in ascending order. */
 function times(statuses: readonly Json[], field: string): string[] {
   return statuses.map((status) => text(status[field])).filter((time) => time !== "").sort();
 }
@@ -112,8 +115,8 @@ function isStalled({ status }: Report): boolean {
 }
 
 /**
- * Whether every member has seen the newest template. Where one member's surplus could hide another's lack in the sum, each
- * must also have finished, unless one has given up.
+ * Returns whether every target member has observed the latest template. If one member's surplus could mask another's
+ * shortfall in the sum, all must also be healthy, unless one has exceeded its progress deadline.
  */
 function isObserved({ kind, reports, isScheduled, isDivided }: Aggregation): boolean {
   const targets = reports.filter(({ isTarget }) => isTarget);
@@ -144,7 +147,7 @@ function deploymentConditions({ template, reports, isScheduled, now }: Aggregati
   ], now);
 }
 
-/** The slowest member's status, with the replicas of all, and the hub's generations in place of the member's. */
+/** Returns the slowest member's status, with replica counts summed and generations replaced by the hub's. */
 function customStatus(
   { kind, template, reports, now }: Aggregation,
   slowest: Json,
@@ -174,7 +177,7 @@ function customStatus(
   return status;
 }
 
-/** A Job has finished when it has in every member. Kubernetes lets neither its counts fall nor a finished Job change. */
+/** Aggregates a Job's status, which finishes when all members do. Counts never decrease; a finished status is final. */
 function jobStatus(own: Json, reports: readonly Report[], now: number): Json | undefined {
   const statuses = reports.flatMap(({ status }) => status === undefined ? [] : [status]);
   const startTime = own["startTime"] ?? times(statuses, "startTime")[0];

@@ -1,4 +1,4 @@
-/** The ResourceBinding of a template: its policy's settings, the placement, and the workloads that depend on it. */
+/** Computes a template's ResourceBinding: its policy's settings, its placement and the workloads that require it. */
 import { type NewCondition, setConditions } from "../../api/conditions.ts";
 import { texts } from "../../api/json_value.ts";
 import { tryParseJson } from "../../base/json.ts";
@@ -35,12 +35,12 @@ import { destinationsOf, memberOf } from "./render.ts";
 import { claimOf } from "./select.ts";
 import { holdersOf } from "./situation.ts";
 
-/** The namespace is the binding's own, so that no binding speaks for an object in another. */
+/** Returns the template's key, using the binding's own namespace so that it cannot refer to another namespace. */
 export function templateKeyOf({ metadata, spec }: Readonly<ResourceBinding>): string {
   return templateKey({ ...spec.resource, namespace: metadata?.namespace ?? "" });
 }
 
-/** The template keys of what the binding's workload takes along. */
+/** Returns the template keys of the dependencies that are propagated with the binding's workload. */
 export function dependencyKeysOf({ metadata }: Readonly<ResourceBinding>): string[] {
   return texts(tryParseJson(metadata?.annotations?.[dependenciesAnnotation] ?? "[]"))
     .filter((key) => {
@@ -58,7 +58,7 @@ export function containerKeys(key: string, definition: DefinitionReference | und
   ];
 }
 
-/** The key of the policy that last placed the template, which may be gone. */
+/** Returns the key of the policy that last placed the template. That policy may have been deleted since. */
 export function claimKeyOf({ metadata }: Readonly<ResourceBinding>): string | undefined {
   const name = metadata?.annotations?.[policyAnnotation];
   return name === undefined ? metadata?.annotations?.[clusterPolicyAnnotation] : `${metadata?.namespace}/${name}`;
@@ -69,7 +69,7 @@ export function isOwned({ metadata, spec }: Readonly<ResourceBinding>): boolean 
   return metadata?.ownerReferences?.some(({ uid }) => uid === spec.resource.uid) === true;
 }
 
-/** Whether the binding would have been orphaned if its template had been. */
+/** Returns whether the binding has the owner reference and finalizer that let it record an orphaning deletion. */
 export function isWitness(binding: Readonly<ResourceBinding>): boolean {
   return isOwned(binding) && binding.metadata?.finalizers?.includes(bindingFinalizer) === true;
 }
@@ -78,7 +78,7 @@ export function isDependency({ metadata }: Readonly<Work>): boolean {
   return metadata?.annotations?.[dependencyAnnotation] !== undefined;
 }
 
-/** A Work says whether it stands for a dependency, so that a lost binding can be computed again. */
+/** Returns a Work's annotations, marking dependencies so that a lost binding can be reconstructed. */
 export function workAnnotations(existing: Readonly<Work> | undefined, isRequiredOnly: boolean): Record<string, string> {
   const { [dependencyAnnotation]: _, ...others } = existing?.metadata?.annotations ?? {};
   return isRequiredOnly ? { ...others, [dependencyAnnotation]: "true" } : others;
@@ -97,9 +97,9 @@ export function settingsOf(spec: Readonly<PropagationSettings>): PropagationSett
 }
 
 /**
- * Completes a binding that somebody has deleted or edited from its Works, so that no member loses the object for that.
- * @param works those of the template that are not being removed
- * @param settings of its policy, if it has one.
+ * Reconstructs a deleted or edited binding from its Works, so that no member loses the object.
+ * @param works the template's Works that are not being removed
+ * @param settings the settings of the template's policy, if it has one
  */
 export function recall(
   existing: Readonly<BindingSpec> | undefined,
@@ -133,9 +133,9 @@ export interface BindingInput {
   readonly previous: Omit<BindingSpec, "resource">;
   /** The policy that selects the template, with its decision. */
   readonly claim: { readonly policy: Readonly<PropagationPolicy>; readonly decision: Decision } | undefined;
-  /** The bindings of the workloads that take the template along. */
+  /** The bindings of the workloads that depend on the template. */
   readonly dependents: readonly Readonly<ResourceBinding>[];
-  /** A namespace or a CRD needs a binding while its contents have one, as the witness of its deletion. */
+  /** Whether a namespace or CRD contains bound objects. It then needs a binding too, to record its deletion. */
   readonly hasContents: boolean;
 }
 
@@ -144,7 +144,7 @@ export interface WantedBinding {
   readonly spec: BindingSpec;
 }
 
-/** Undefined if the template is to have none. One whose policy is gone stays as it is, as in Karmada. */
+/** Returns the desired binding, or undefined for none. As in Karmada, deleting a policy leaves its bindings as is. */
 export function bindingOf(input: BindingInput): WantedBinding | undefined {
   const { kind: { definition }, template, existing, claim, dependents, hasContents } = input;
   const requiredBy = requirementsOf(input);
@@ -189,7 +189,7 @@ function inherited(dependents: readonly Readonly<ResourceBinding>[]): Propagatio
   };
 }
 
-/** A claim outlives the workloads that brought it, as it does in one cluster: only deleting the claim itself deletes its data. */
+/** Computes `requiredBy`. A PVC keeps its old entries, so that only deleting the PVC itself deletes its data. */
 function requirementsOf({ template, dependents, previous }: BindingInput): NonNullable<BindingSpec["requiredBy"]> {
   const current = dependents.map(({ metadata: { namespace = "", name = "" } = {}, spec }) => (
     { namespace, name, clusters: holdersOf(spec).sort().map((member) => ({ name: member })) }
@@ -208,7 +208,7 @@ export interface StatusInput {
   /** Undefined without a policy. */
   readonly decision: Decision | undefined;
   readonly affinityName: string | undefined;
-  /** One for each member that is to have the object. */
+  /** One entry for each member that should have the object. */
   readonly members: readonly MemberStatus[];
   readonly now: number;
 }
@@ -244,7 +244,7 @@ export function bindingStatus(
           "No member is to have the object",
       }),
   ];
-  // Only for workloads: a silent member would otherwise cost a write for each of its objects.
+  // Report waiting only for workloads; otherwise an unreachable member would cause a write for each of its objects.
   if (replicas !== undefined && decision?.waiting !== undefined && tasks.length === 0) {
     updates.push(condition("Moving", false, decision.waiting));
   } else if (tasks[0] !== undefined) {

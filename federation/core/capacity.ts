@@ -41,7 +41,7 @@ function total(amounts: readonly (readonly [string, Quantity])[]): Record<string
   return Object.fromEntries([...sums].map(([name, sum]) => [name, formatQuantity(sum)]));
 }
 
-/** An upper bound, as Karmada's without an estimator: it ignores that a replica must fit on one node. */
+/** Returns an upper bound on the replicas that fit. Like Karmada without an estimator, it ignores per-node limits. */
 export function availableReplicas(status: Readonly<ClusterStatus> | undefined, requests: Requests): number {
   const { allocatable = {}, allocated = {} } = status?.resourceSummary ?? {};
   const nanos = (text = "0") => tryParseQuantity(text)?.nanos ?? 0n;

@@ -1,4 +1,4 @@
-/** Chooses members for a placement, and their replicas. Health and taints are the caller's concern. */
+/** Chooses the members for a placement and divides the replicas. The caller handles health and taints. */
 import type { Cluster, ClusterAffinity, Placement, SpreadConstraint, TargetCluster } from "../types.ts";
 import { apportion, approach, fill, sum } from "./divide.ts";
 import { fieldValues, matchesAffinity } from "./select.ts";
@@ -6,13 +6,13 @@ import { fieldValues, matchesAffinity } from "./select.ts";
 export interface Candidate {
   readonly name: string;
   readonly cluster: Readonly<Cluster>;
-  /** Replicas that it has now. */
+  /** The number of replicas currently assigned to the member. */
   readonly current: number;
-  /** Replicas that fit besides those. Read only for dynamic weights and aggregation. */
+  /** The number of additional replicas that fit. Used only for dynamic weights and Aggregated division. */
   readonly room: number;
   /** Members with a higher rank are chosen first. */
   readonly rank: number;
-  /** Why it cannot be chosen, as the end of a sentence: "is not Ready". */
+  /** Why the member is ineligible, phrased to follow its name: "is not Ready". */
   readonly objection?: string | undefined;
 }
 
@@ -22,11 +22,11 @@ export interface Request {
   readonly replicas: number | undefined;
   /** The index of the first group of `clusterAffinities` to try. Earlier groups are tried last. */
   readonly firstTerm: number;
-  /** `fresh` ignores where replicas are. `steady` never takes one from one member to give it to another. */
+  /** `fresh` ignores the current assignment. `steady` never moves a replica between members. */
   readonly mode: "fresh" | "usual" | "steady";
-  /** Decides ties, so that many workloads with one replica do not all go to the first member. */
+  /** Breaks ties, so that single-replica workloads do not all go to the first member. */
   readonly salt: number;
-  /** A failover may leave fewer groups than the minimum: that is better than replicas in a silent member. */
+  /** Lets a failover ignore `minGroups`, which is better than leaving replicas on an unreachable member. */
   readonly ignoresMinimums?: boolean;
 }
 
@@ -120,7 +120,10 @@ function groupCount(members: readonly Candidate[], { spreadByField = "cluster" }
   return new Set(members.flatMap(({ cluster }) => fieldValues(cluster, spreadByField))).size;
 }
 
-/** Takes members in their order: first those that a minimum of zones, regions or providers needs, then all that the maximums allow. */
+/**
+ * Applies spread constraints. Picks members in order: first to meet each zone, region or provider minimum, then as many
+ * as the maximums allow.
+ */
 function spread(eligible: readonly Candidate[], constraints: readonly SpreadConstraint[]): Candidate[] {
   if (constraints.length === 0) return [...eligible];
   const chosen: Candidate[] = [];
@@ -140,7 +143,7 @@ function spread(eligible: readonly Candidate[], constraints: readonly SpreadCons
   return eligible.filter((member) => chosen.includes(member));
 }
 
-/** Null if the members have too little room. */
+/** Returns each member's share of `total`, or null if the members lack the capacity. */
 function divide(total: number, { placement, mode, salt }: Request, members: readonly Candidate[]): number[] | null {
   const current = members.map((member) => member.current);
   const { replicaDivisionPreference, weightPreference } = placement.replicaScheduling ?? {};

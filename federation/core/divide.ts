@@ -1,4 +1,4 @@
-/** Dividing replicas among members. Lists of numbers are parallel: one entry a member. */
+/** Helpers that divide replicas among members. All number arrays have one entry per member, in the same order. */
 
 export function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, each) => total + each, 0);
@@ -12,7 +12,7 @@ export function sum(numbers: readonly number[]): number {
 export function apportion(total: number, weights: readonly number[]): number[] {
   const all = sum(weights);
   if (all === 0 && weights.length > 0) return apportion(total, weights.map(() => 1));
-  // No member falls this far below its quota, so the loop's length does not depend on the total.
+  // Start from a lower bound on each share, so that the loop's length does not depend on `total`.
   const shares = weights.map((weight) => ({
     weight,
     replicas: Math.max(0, Math.floor(total * weight / all) - weights.length),
@@ -26,7 +26,7 @@ export function apportion(total: number, weights: readonly number[]): number[] {
   return shares.map(({ replicas }) => replicas);
 }
 
-/** Reaches the sum of `goal` from `current` by only adding or only removing replicas, so that none changes its member. */
+/** Scales `current` to the sum of `goal` by only adding or only removing replicas, so that none moves. */
 export function approach(current: readonly number[], goal: readonly number[]): number[] {
   const change = sum(goal) - sum(current);
   const sign = Math.sign(change);

@@ -1,4 +1,4 @@
-/** Whether an object in a member does what it should, and whether it still is what the hub sent. */
+/** Checks whether an object in a member is healthy, and whether it has drifted from what the hub applied. */
 import { dig, isRecord, items, record, whole } from "../../api/json_value.ts";
 import type { Health, Kind, Template } from "../types.ts";
 import { keyOfKind, replicasOf } from "./kinds.ts";
@@ -12,7 +12,7 @@ export function holds(status: unknown, type: string): boolean {
   return conditionIn(status, type)["status"] === "True";
 }
 
-/** Kinds whose controller always reports `observedGeneration`, so that its absence means that nothing has happened yet. */
+/** Kinds whose controller always sets `observedGeneration`, so that its absence means "not reconciled yet". */
 const observedKinds = [
   "/ReplicationController",
   "apps/DaemonSet",
@@ -22,7 +22,7 @@ const observedKinds = [
   "policy/PodDisruptionBudget",
 ];
 
-/** Unknown while the member's controller has not seen the object's newest generation. */
+/** Returns an object's health, which is Unknown until the member's controller has observed its latest generation. */
 export function healthOf(kind: Kind, object: Readonly<Template>): Health {
   const status = record(object["status"]);
   const observed = status["observedGeneration"] ?? conditionIn(status, "Ready")["observedGeneration"] ??
@@ -64,11 +64,11 @@ function isHealthy(kind: Kind, object: Readonly<Template>, status: Record<string
   const isScaled = kind.scale === undefined || wanted === undefined ||
     whole(dig(object, ...kind.scale.status)) === wanted;
   const ready = conditionIn(status, "Ready")["status"];
-  // Many operators call a workload without replicas not Ready.
+  // Many operators report Ready=False for a workload that is scaled to zero.
   return isScaled && (ready === undefined || ready === "True" || wanted === 0);
 }
 
-/** Whether `actual` has every field of `wanted`. Only an apply can tell whether a list may keep a surplus item. */
+/** Returns whether `actual` has every field of `wanted`. Extra list items count as drift, for an apply to resolve. */
 export function includesFields(actual: unknown, wanted: unknown): boolean {
   if (Array.isArray(wanted)) {
     return wanted.length === items(actual).length && wanted.every((item, i) => includesFields(items(actual)[i], item));

@@ -43,7 +43,7 @@ export const builtInKinds: ReadonlyMap<string, Kind> = new Map(preferred.map((in
   return [keyOfKind(info), { info, isCustom: false, ...(scale && { scale }) }];
 }));
 
-/** A CRD's stored version, whose replicas are those of its `scale` subresource. Undefined until it is established. */
+/** Describes a CRD's storage version, with replicas from its `scale` subresource. Undefined until established. */
 export function customKind(definition: Readonly<CustomResourceDefinition>): Kind | undefined {
   const info = representative(definition);
   if (info === null) return undefined;
@@ -63,7 +63,7 @@ export function replicasOf({ scale }: Kind, object: Readonly<Template>): number 
   return typeof count === "number" && Number.isSafeInteger(count) && count >= 0 ? count : undefined;
 }
 
-/** Sets a field, and creates the objects on the way to it. */
+/** Sets a nested field, creating missing parent objects. */
 export function setPath(object: Template, path: readonly string[], value: unknown): void {
   let parent = object;
   for (const field of path.slice(0, -1)) {
@@ -118,8 +118,8 @@ function claimsOf(podSpec: unknown): string[] {
 }
 
 /**
- * `free`: a failover may move it. `stateful`: only if the policy says so, because data stays behind. `fixed`: never, because the
- * copy in the silent member could not be scaled down, or its work would be done twice.
+ * Whether a failover may move an object. `free`: yes. `stateful`: only if the policy opts in, since its data stays
+ * behind. `fixed`: never, since the old copy could not be scaled down, or its work would be done twice.
  */
 export type Mobility = "free" | "stateful" | "fixed";
 
@@ -133,6 +133,6 @@ export function mobilityOf(kind: Kind, object: Readonly<Template>): Mobility {
   const isScalable = replicasOf(kind, object) !== undefined;
   if (key === "batch/Job" || (podSpec !== undefined && !isScalable)) return "fixed";
   if (statefulKinds.includes(key) || claimsOf(podSpec).length > 0) return "stateful";
-  // Nothing tells what an operator keeps for a custom resource.
+  // Assume that a custom resource is stateful, since the hub cannot know what its operator stores.
   return kind.isCustom && !isScalable && !routingGroups.includes(kind.info.group) ? "stateful" : "free";
 }

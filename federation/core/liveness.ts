@@ -1,25 +1,25 @@
 import { notReadyMs } from "../limits.ts";
 
 interface Contact {
-  /** When the last probe that succeeded was sent, and when it was answered. */
+  /** When the last successful probe was sent, and when its response arrived. */
   sentAt: number;
   heardAt: number;
-  /** The first answer after the last silence. */
+  /** When the member last became Ready. */
   readySince: number;
 }
 
 /**
- * The members' liveness according to the probes. Times are monotonic milliseconds.
+ * Tracks the members' liveness from probe results. Times are monotonic milliseconds.
  *
- * A member's silence may be the hub's own fault: it is cut off, or was suspended. So silence counts only while at least half
- * of the members answer, and only as far as their answers prove.
+ * A member may only seem down because the hub is partitioned or was suspended. Downtime therefore counts only while at
+ * least half of the members respond, and only up to the time that their responses confirm.
  */
 export class Liveness {
   readonly #contacts = new Map<string, Contact>();
-  /** Since when at least half of the members have answered without a gap. */
+  /** The start of the current period in which at least half of the members have been responding. */
   #quorumSince = -Infinity;
 
-  /** @param wasReady what the Cluster's status says: a new leader believes it until its own probes know better */
+  /** @param wasReady the Cluster's stored status, which a new leader trusts until it has its own probe results */
   add(member: string, wasReady: boolean, now: number): void {
     this.#contacts.set(member, { sentAt: -Infinity, heardAt: wasReady ? now : now - notReadyMs, readySince: now });
     this.#quorumSince = now;
@@ -29,7 +29,7 @@ export class Liveness {
     this.#contacts.delete(member);
   }
 
-  /** A probe has succeeded. */
+  /** Records a successful probe. */
   heard(member: string, sentAt: number, now: number): void {
     const contact = this.#contacts.get(member);
     if (contact === undefined) return;
@@ -43,18 +43,18 @@ export class Liveness {
     return now - (this.#contacts.get(member)?.heardAt ?? -Infinity) < notReadyMs;
   }
 
-  /** Whether at least half of the members are Ready. Otherwise nothing may move. */
+  /** Returns whether at least half of the members are Ready, which is required for moving replicas. */
   hasQuorum(now: number): boolean {
     return 2 * [...this.#contacts.keys()].filter((each) => this.isReady(each, now)).length >= this.#contacts.size;
   }
 
-  /** For how long the member has been Ready; 0 if it is not, or has yet to answer this leader. */
+  /** Returns how long the member has been Ready; 0 if it is not, or has not yet responded to this leader. */
   readyMs(member: string, now: number): number {
     const contact = this.#contacts.get(member);
     return contact === undefined || !this.isReady(member, now) ? 0 : contact.heardAt - contact.readySince;
   }
 
-  /** For how long the member has certainly been silent while others answered; 0 if it is Ready. */
+  /** Returns how long the member has been unresponsive while a quorum responded; 0 if it is Ready. */
   silentMs(member: string, now: number): number {
     const contact = this.#contacts.get(member);
     if (contact === undefined || this.isReady(member, now) || !this.hasQuorum(now)) return 0;

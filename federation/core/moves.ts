@@ -1,4 +1,4 @@
-/** Gets from one choice of members to the next without a dip: a member keeps its replicas until their successors are healthy. */
+/** Moves replicas without losing availability: a member keeps its replicas until their replacements are healthy. */
 import { formatTime, parseTime } from "../../api/time.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { gracePeriodSeconds } from "../limits.ts";
@@ -10,13 +10,13 @@ import { effectiveReplicas, holdersOf, type Situation } from "./situation.ts";
 
 export type MoveReason = EvictionTask["reason"];
 
-/** -1 for a member that is not listed, so that an object without replicas compares as well. */
+/** Returns a member's replica count, or -1 if it is not listed, which distinguishes it from a listed member with 0. */
 function shareOf(clusters: readonly TargetCluster[] | undefined, member: string): number {
   const found = clusters?.find(({ name }) => name === member);
   return found === undefined ? -1 : found.replicas ?? 0;
 }
 
-/** Whether a member that must give up replicas before others get them has yet to confirm it. A silent one cannot. */
+/** Returns whether a Ready member with purge mode Directly has yet to confirm that it scaled down. */
 export function isPurging({ previous, members }: Situation): boolean {
   return (previous.gracefulEvictionTasks ?? []).some(({ fromCluster, purgeMode }) => {
     const member = members.find(({ name }) => name === fromCluster);
@@ -26,7 +26,7 @@ export function isPurging({ previous, members }: Situation): boolean {
 }
 
 /**
- * The assignment that leads to `clusters`.
+ * Returns the next assignment on the way to `clusters`.
  * @param reasonOf why a member loses replicas
  */
 export function moveTo(
@@ -45,7 +45,7 @@ export function moveTo(
     losers.some(({ name, isReady }) => name === fromCluster && isReady)
   );
   if (purged.length > 0) {
-    // The first of two steps: those members are scaled down, and the next decision gives the replicas to others.
+    // Step one of two: scale these members down. The next decision assigns the replicas to other members.
     const reduced = before.flatMap((each) =>
       purged.some(({ fromCluster }) => fromCluster === each.name)
         ? clusters.filter(({ name }) => name === each.name)
@@ -59,7 +59,7 @@ export function moveTo(
     !isOver(task, situation, clusters)
   );
   const tasks = [...kept, ...added].filter(({ purgeMode }) => purgeMode !== "Directly")
-    // A workload that is scaled down meanwhile keeps no more than it has in all.
+    // If the workload was scaled down meanwhile, cap each task at the new total.
     .map((task) => task.replicas === undefined ? task : { ...task, replicas: Math.min(task.replicas, replicas ?? 0) })
     .filter((task) => (task.replicas ?? 0) > shareOf(clusters, task.fromCluster));
   return assignment(situation, clusters, tasks);
@@ -77,7 +77,7 @@ function newTask({ settings, previous, replicas, now }: Situation, member: strin
     producer: managerName,
     purgeMode,
     creationTimestamp: formatTime(now),
-    // A failback is a convenience, and never worth the loss of replicas that work.
+    // A failback has no deadline: it is optional, so it must never remove working replicas early.
     gracePeriodSeconds: purgeMode === "Gracefully" && reason !== "Failback" ? seconds ?? gracePeriodSeconds : undefined,
     suppressDeletion: purgeMode === "Never" ? true : undefined,
   });
@@ -105,7 +105,7 @@ function isOver(
 function assignment(situation: Situation, clusters: TargetCluster[], tasks: EvictionTask[]): Assignment {
   const { previous, members, settings, mobility, replicas } = situation;
   const active = holdersOf({ clusters, gracefulEvictionTasks: tasks });
-  // An object that neither scales to zero nor holds data is retained only where a failback may need it.
+  // Retain an object without replicas or state only if a failback may need it.
   const retains = replicas !== undefined || mobility === "stateful" ||
     (mobility === "free" && settings.failover?.cluster !== undefined);
   const holders = holdersOf(previous);

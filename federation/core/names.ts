@@ -14,23 +14,23 @@ export const managerName = "sauropod-federation";
 export const managedLabel = "karmada.io/managed";
 export const retainReplicasLabel = "resourcetemplate.karmada.io/retain-replicas";
 export const skipNamespaceLabel = "namespace.karmada.io/skip-auto-propagation";
-/** On an object in a member: it belongs to the template with this uid. */
+/** Set on an object in a member: the UID of the template that it was created from. */
 export const templateUidAnnotation = "resourcetemplate.karmada.io/uid";
 export const conflictAnnotation = "work.karmada.io/conflict-resolution";
 export const policyAnnotation = "propagationpolicy.karmada.io/name";
 export const clusterPolicyAnnotation = "clusterpropagationpolicy.karmada.io/name";
-/** On everything that a hub writes in a member: the uid of the hub's `kube-system`. */
+/** Set on everything that a hub writes to a member: the UID of the hub's `kube-system` namespace. */
 export const hubLabel = "sauropod.dev/hub";
 export const managedByLabel = "app.kubernetes.io/managed-by";
 /** The value of the `managed-by` labels of imported Services and their EndpointSlices. */
 export const importManager = "federation.sauropod.dev";
-/** On an object in a member: it was not deleted, because the object named here is in it or needs it. */
+/** Set on an object in a member whose deletion was skipped. It names the object that it contains or that needs it. */
 export const keptAnnotation = "sauropod.dev/kept-for";
-/** Holds a binding until the hub has acted on the deletion of its template. It never waits for a member. */
+/** Keeps a binding until the hub has processed its template's deletion. Removing it never waits for a member. */
 export const bindingFinalizer = "sauropod.dev/federation";
-/** On a Work: the member has the object only because workloads need it. */
+/** Set on a Work whose object is propagated only as a dependency of workloads. */
 export const dependencyAnnotation = "sauropod.dev/dependency";
-/** On a ReplicaSet of the hub that only sums up those of the members. */
+/** Set on a hub ReplicaSet that only summarizes the members' ReplicaSets. */
 export const summaryLabel = "sauropod.dev/summary-of-members";
 
 export const notReadyTaint = "cluster.karmada.io/not-ready";
@@ -52,7 +52,7 @@ export function memberOfNamespace(namespace = ""): string | undefined {
   return namespace.startsWith(executionPrefix) ? namespace.slice(executionPrefix.length) : undefined;
 }
 
-/** `GROUP/KIND`. Versions of a kind are views of the same objects, so they share a key. */
+/** Returns `GROUP/KIND`. The version is omitted, because all versions of a kind are the same objects. */
 export function kindKey({ apiVersion = "", kind = "" }: { apiVersion?: string; kind?: string }): string {
   return `${apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/")))}/${kind}`;
 }
@@ -60,12 +60,12 @@ export function kindKey({ apiVersion = "", kind = "" }: { apiVersion?: string; k
 export const namespaceKind = "/Namespace";
 export const definitionKind = "apiextensions.k8s.io/CustomResourceDefinition";
 
-/** Whether deleting the object deletes others that do not name it as their owner. */
+/** Returns whether the object is a namespace or CRD, whose deletion cascades without owner references. */
 export function isContainer(object: Parameters<typeof kindKey>[0]): boolean {
   return [namespaceKind, definitionKind].includes(kindKey(object));
 }
 
-/** `GROUP/KIND/NAMESPACE/NAME` */
+/** Returns `GROUP/KIND/NAMESPACE/NAME`. */
 export function templateKey(reference: TemplateReference): string {
   return `${kindKey(reference)}/${reference.namespace ?? ""}/${reference.name}`;
 }
@@ -86,7 +86,7 @@ export function bindingName({ name, kind }: TemplateReference): string | null {
   return dns1123Subdomain(plain).length === 0 ? plain : null;
 }
 
-/** A valid name that differs for every template: that of its Works, and of its binding if the usual one cannot be had. */
+/** Returns a valid name unique to the template. Works use it, as does a binding if `NAME-KIND` is unavailable. */
 export function uniqueName(reference: TemplateReference): string {
   const key = templateKey(reference);
   const readable = reference.name.toLowerCase().replace(/[^a-z0-9]+/g, "-").slice(0, 200).replace(/^-|-$/g, "");

@@ -1,4 +1,4 @@
-/** Applies override policies to an object on its way to one member. */
+/** Thrown when an override policy cannot be applied to an object. */
 import { dig, isRecord, items, record, setOwn, text, texts } from "../../api/json_value.ts";
 import { applyJsonPatch } from "../../api/patch/json_patch.ts";
 import { errorMessage } from "../../base/errors.ts";
@@ -27,7 +27,7 @@ export function overridersFor({ spec }: Readonly<OverridePolicy>, cluster: Reado
     );
 }
 
-/** May change `object`. @throws OverrideError */
+/** Applies the policies' overrides for one member. May modify `object`. @throws OverrideError */
 export function override(
   object: Template,
   policies: readonly Readonly<OverridePolicy>[],
@@ -38,7 +38,7 @@ export function override(
   for (const policy of policies) {
     try {
       for (const overriders of overridersFor(policy, cluster)) result = applyOverriders(result, overriders);
-      // Otherwise whoever may write a policy in one namespace could write any object in a member.
+      // Without this check, a user who can write policies in one namespace could write any object in a member.
       if (identityOf(result) !== identity) {
         throw new Error("it may not change the object's version, kind, namespace or name");
       }
@@ -53,7 +53,7 @@ function identityOf(object: Template): string {
   return JSON.stringify([object.apiVersion, templateKey(referenceOf(object))]);
 }
 
-/** In Karmada's order. */
+/** Applies the overriders in the same order as Karmada. */
 function applyOverriders(object: Template, overriders: Overriders): Template {
   for (const each of overriders.imageOverrider ?? []) overrideImages(object, each);
   for (const each of overriders.commandOverrider ?? []) overrideWords(object, "command", each);
@@ -94,7 +94,7 @@ function changedImage(image: string, { component, operator, value = "" }: ImageO
   const end = name.search(/[:@]|$/);
   const parts = { Registry: hasRegistry ? first : "", Repository: name.slice(0, end), Tag: name.slice(end + 1) };
   parts[component] = operator === "add" ? parts[component] + value : operator === "replace" ? value : "";
-  // A new digest is `ALGORITHM:HEX`. Otherwise the separator stays what it was.
+  // A new value of the form `ALGORITHM:HEX` is a digest. If the tag is not overridden, keep the old separator.
   const separator = component === "Tag" ? /^[^@]*:[^@]*$/.test(parts.Tag) ? "@" : ":" : name[end];
   const repository = [parts.Registry, parts.Repository].filter((part) => part !== "").join("/");
   return parts.Tag === "" ? repository : `${repository}${separator}${parts.Tag}`;
@@ -111,7 +111,7 @@ function overrideWords(
   }
 }
 
-/** `replace` and `remove` leave out keys that the object lacks. */
+/** Overrides labels or annotations. `replace` and `remove` ignore keys that the object lacks. */
 function overrideEntries(object: Template, field: string, { operator, value }: MapOverrider): void {
   if (!isRecord(dig(object, "metadata", field))) setPath(object, ["metadata", field], {});
   const entries = record(dig(object, "metadata", field));

@@ -1,4 +1,4 @@
-/** Tells the hub's objects in a member from those of the member's users, of other programs and of other hubs. */
+/** Distinguishes this hub's objects in a member from those of the member's users, other programs and other hubs. */
 import { isDeleted, type KubeObject } from "../../api/meta.ts";
 import { controllerOf } from "../../api/pods.ts";
 import type { Template } from "../types.ts";
@@ -12,7 +12,7 @@ import {
   templateUidAnnotation,
 } from "./names.ts";
 
-/** The Lease in a member's `kube-system` that says that a hub manages objects there. `leave` deletes it. */
+/** Names the Lease that marks a member as managed by this hub. `leave` deletes it. */
 export function hubLease(hubId: string): { readonly namespace: string; readonly name: string } {
   return { namespace: "kube-system", name: `sauropod-hub-${hubId}` };
 }
@@ -21,24 +21,24 @@ export function hubOf({ metadata }: Readonly<KubeObject>): string | undefined {
   return metadata?.labels?.[hubLabel];
 }
 
-/** Controllers copy the label or the annotation to what they create, but never both. */
+/** Requires both the label and the annotation, since controllers copy one or the other to objects they create. */
 export function isPropagatedCopy({ metadata }: Readonly<KubeObject>): boolean {
   return metadata?.labels?.[managedLabel] === "true" && metadata.annotations?.[templateUidAnnotation] !== undefined;
 }
 
-/** Whether the hub has spared the object for the sake of another. A new template of its name takes it over. */
+/** Returns whether this hub skipped deleting the object for another's sake. A new template with its name adopts it. */
 export function isKept(object: Readonly<KubeObject>, hubId: string): boolean {
   return isPropagatedCopy(object) && hubOf(object) === hubId &&
     object.metadata?.annotations?.[keptAnnotation] !== undefined;
 }
 
-/** Whether an object was made from the manifest's template. Removing its label makes it the member's own. */
+/** Returns whether the object was created from the manifest's template. Removing its managed label releases it. */
 export function isCopyOf(object: Readonly<KubeObject>, manifest: Readonly<KubeObject>): boolean {
   const [origin, wanted] = [object, manifest].map(({ metadata }) => metadata?.annotations?.[templateUidAnnotation]);
   return isPropagatedCopy(object) && origin === wanted;
 }
 
-/** Names the program that manages an object which the manifest would overwrite. Hubs that mark their objects are left out. */
+/** Describes the other manager, if any, of an object that the manifest would overwrite. Labelled hubs are excluded. */
 export function otherManagerOf(object: Readonly<KubeObject>, manifest: Readonly<KubeObject>): string | undefined {
   const controller = controllerOf(object.metadata);
   if (controller !== undefined) return `the ${controller.kind} ${controller.name}`;
@@ -52,8 +52,8 @@ export function otherManagerOf(object: Readonly<KubeObject>, manifest: Readonly<
 }
 
 /**
- * Whether deleting its namespace would lose an object that somebody wants.
- * @param namespacedKinds by `kindKey`. An owner of such a kind is in the same namespace, and is judged instead.
+ * Returns whether the object should block its namespace's deletion.
+ * @param namespacedKinds keyed by `kindKey`. An owner of such a kind is in the same namespace and is checked instead.
  */
 export function holdsNamespace(
   object: Readonly<Template>,
@@ -64,7 +64,7 @@ export function holdsNamespace(
   if (isDeleted(object)) return false;
   if (isPropagatedCopy(object)) return true;
   if (ownerReferences.length > 0) return !ownerReferences.every((owner) => namespacedKinds.has(kindKey(owner)));
-  // Imports of Services follow from other members, and are not data.
+  // Imported Services are derived from other members, so deleting them loses no data.
   if (hubOf(object) === hubId && labels[managedByLabel] === importManager) return false;
   switch (kindKey(object)) {
     case "/ServiceAccount":

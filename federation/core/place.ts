@@ -1,4 +1,7 @@
-/** Decides where a template is to be: the first placement, scaling, failover and failback. What stands is kept. */
+/**
+ * The result of placing a template, which covers first placement, scaling, failover and failback. A placement that is
+ * still valid is kept.
+ */
 import type { NewCondition } from "../../api/conditions.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { omitUndefined } from "../../base/objects.ts";
@@ -20,14 +23,14 @@ import {
 } from "./situation.ts";
 
 export interface Decision {
-  /** With the placement and the replicas that it was made for. After a refusal those are the previous ones. */
+  /** Includes the placement and replica count that it was computed for; after a refusal, the previous ones. */
   readonly assignment: Assignment & Pick<BindingSpec, "placement" | "replicas" | "rescheduleTriggeredAt">;
   readonly refusal?: Refusal;
-  /** Why replicas stay where they are although something is wrong, or wait to return. */
+  /** Why replicas are not being moved despite a problem, or are waiting to fail back. */
   readonly waiting?: Pick<NewCondition, "reason" | "message">;
   /** Set when this decision starts a failover or a failback. */
   readonly move?: { readonly reason: "Failover" | "Failback"; readonly message: string };
-  /** The decision may change with time alone. */
+  /** The delay after which to decide again, since a timeout may change the result. */
   readonly requeueMs?: number;
 }
 
@@ -73,7 +76,7 @@ export function place(situation: Situation): Decision {
     { ...request, ignoresMinimums: divides },
     candidates((member) => isEvicted(member) ? "is being evacuated" : objectionTo(member)),
   );
-  // Duplicated replicas leave a member only for one that had none.
+  // With Duplicated scheduling, evict a member only if a new member can replace it.
   const escapes = escape !== undefined && "clusters" in escape &&
     (divides || escape.clusters.some(({ name }) => !current.some((each) => each.name === name)));
   const stands = divides && !isFresh && term >= 0 && current.length > 0 &&
@@ -123,7 +126,7 @@ export function place(situation: Situation): Decision {
   });
 }
 
-/** The index of the first group of members that holds all replicas; -1 if the policy no longer names one of their members. */
+/** Returns the index of the first affinity term that matches all members with replicas, or -1 if none does. */
 export function currentTerm(
   { settings, members }: { settings: Situation["settings"]; members: readonly Pick<MemberView, "name" | "cluster">[] },
   current: readonly TargetCluster[],
@@ -134,7 +137,7 @@ export function currentTerm(
   );
 }
 
-/** The members that would be chosen if all were healthy, provided that one of them is not. */
+/** Returns the members that would be chosen if all were healthy, or [] if all of those are available. */
 function homeOf(request: Request, allHealthy: readonly Candidate[], unavailable: readonly string[]): string[] {
   if (unavailable.length === 0) return [];
   const ideal = choose({ ...request, firstTerm: 0, mode: "fresh" }, allHealthy);
@@ -172,7 +175,7 @@ export function holdingsOf(
   return omitUndefined({ clusters, gracefulEvictionTasks, retainedClusters, homeClusters });
 }
 
-/** An assignment that does not fulfil the request yet, so that the next decision tries again. */
+/** Tags an unfinished assignment with the previous placement and replicas, so that the next decision retries. */
 function keep({ previous }: Situation, assignment: Assignment): Decision["assignment"] {
   const { placement, replicas, rescheduleTriggeredAt } = previous;
   return omitUndefined({ ...assignment, placement, replicas, rescheduleTriggeredAt });

@@ -1,4 +1,4 @@
-/** Removes from a template what belongs to the hub, so that a member allots its own. */
+/** Strips hub-specific fields from a template, so that each member assigns its own values. */
 import { clone, dig, items, record, text } from "../../api/json_value.ts";
 import type { ObjectMeta } from "../../api/meta.ts";
 import { omitUndefined } from "../../base/objects.ts";
@@ -8,7 +8,7 @@ import { kindKey } from "./names.ts";
 const hubAnnotations = ["kubectl.kubernetes.io/last-applied-configuration", "deployment.kubernetes.io/revision"];
 const jobLabels = ["controller-uid", "batch.kubernetes.io/controller-uid"];
 
-/** Returns a copy. */
+/** Returns a copy of the template without hub-specific fields. */
 export function prune({ status: _status, metadata = {}, ...fields }: Readonly<Template>): Template {
   const { name, namespace, labels, annotations } = metadata;
   const object = clone({
@@ -21,7 +21,7 @@ export function prune({ status: _status, metadata = {}, ...fields }: Readonly<Te
       pruneService(record(object["spec"]), metadata);
       break;
     case "batch/Job":
-      // The hub's Job expires. If a member's did, it would be created and run again.
+      // Only the hub's Job may expire. An expired Job in a member would be recreated and run again.
       remove(object["spec"], ["ttlSecondsAfterFinished"]);
       if (dig(object, "spec", "manualSelector") === true) break;
       remove(object["spec"], ["selector"]);
@@ -48,7 +48,7 @@ function remove(object: unknown, fields: readonly string[]): void {
   for (const field of fields) delete record(object)[field];
 }
 
-/** Ports and IP families that a user chose have a field manager. Those that the hub's apiserver allotted have none. */
+/** Removes the IPs, node ports and IP families that the hub allocated. User-set ones have a field manager and stay. */
 function pruneService(spec: Record<string, unknown>, { managedFields = [] }: ObjectMeta): void {
   const isChosen = (...path: string[]) =>
     managedFields.some(({ fieldsV1 }) => dig(fieldsV1, "f:spec", ...path) !== undefined);

@@ -1,4 +1,4 @@
-/** The Cluster and the Secret that register a member, and the way back from them to its credentials. */
+/** Converts between a member's credentials and the Cluster and Secret that register it. */
 import type { Secret } from "../../api/gen/types.ts";
 import { decodeBase64, encodeBase64 } from "../../base/base64.ts";
 import { emptyBytes, fromUtf8, utf8 } from "../../base/bytes.ts";

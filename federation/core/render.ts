@@ -17,7 +17,7 @@ export interface Rendering {
   readonly overrides: readonly Readonly<OverridePolicy>[];
 }
 
-/** The members that are to have the object, for its own policy or for a workload that depends on it. */
+/** Returns the members that should have the object, through its own policy or as a dependency. */
 export function destinationsOf(binding: Readonly<BindingSpec>): string[] {
   const required = (binding.requiredBy ?? []).flatMap(({ clusters }) => clusters.map(({ name }) => name));
   return [...new Set([...holdersOf(binding), ...required])].sort();
@@ -53,7 +53,7 @@ export function render(
   if (kind.scale !== undefined && replicas !== undefined) setPath(manifest, kind.scale.spec, replicas);
   if (kindKey(template) === "batch/Job") divideCompletions(manifest, binding, member, existing);
   manifest = override(manifest, overrides, cluster);
-  // No override keeps replicas alive in a member that was evacuated.
+  // Overrides must not restore replicas on a member that was evacuated.
   if (kind.scale !== undefined && replicas === 0 && binding.replicas !== 0) setPath(manifest, kind.scale.spec, 0);
 
   // As in Karmada, the template's annotation wins over its policy.
@@ -72,7 +72,7 @@ export function render(
   });
 }
 
-/** A Job's completions are divided as its parallelism is. They are immutable, so a member keeps those that it first got. */
+/** Divides a Job's completions in proportion to its parallelism. They are immutable, so existing Works keep theirs. */
 function divideCompletions(
   job: Template,
   binding: Readonly<BindingSpec>,

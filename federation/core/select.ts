@@ -32,7 +32,7 @@ export function isPropagatedKind(key: string): boolean {
   return !group.endsWith(".karmada.io") && !["/Event", "events.k8s.io/Event", "/Node"].includes(key);
 }
 
-/** An apiserver puts them on the roles, bindings and APIServices that every cluster has. */
+/** Labels that mark the roles, bindings and APIServices that every apiserver creates itself. */
 const builtInLabels = ["kubernetes.io/bootstrapping", "kube-aggregator.kubernetes.io/automanaged"];
 
 /** False for the hub's own objects, which no policy may send to a member. */
@@ -72,7 +72,7 @@ function matchesLabels(selector: LabelSelector, { metadata }: Readonly<KubeObjec
 function precision(policy: Readonly<KubeObject>, selectors: readonly ResourceSelector[], template: Readonly<Template>) {
   const { namespace, name } = template.metadata ?? {};
   const own = policy.metadata?.namespace;
-  // A namespaced policy reaches neither other namespaces nor cluster-scoped objects.
+  // A namespaced policy cannot select objects in other namespaces, or cluster-scoped ones.
   if (own !== undefined && own !== namespace) return 0;
   const each = selectors.map((selector) => {
     if (kindKey(selector) !== kindKey(template) || (selector.namespace && selector.namespace !== namespace)) return 0;
@@ -82,7 +82,7 @@ function precision(policy: Readonly<KubeObject>, selectors: readonly ResourceSel
   return Math.max(0, ...each);
 }
 
-/** The index values under which a policy is found: `KIND/NAMESPACE/NAME` of each selector, with what it leaves open empty. */
+/** Returns a policy's index keys: `KIND/NAMESPACE/NAME` for each selector, with unspecified parts left empty. */
 export function selectorKeys(policy: Readonly<PropagationPolicy | OverridePolicy>): string[] {
   const own = policy.metadata?.namespace;
   const { resourceSelectors = [] } = policy.spec;
@@ -102,7 +102,7 @@ export function keysSelecting(template: Readonly<Template>): string[] {
 
 const everyMember: Placement = { clusterTolerations: [{ operator: "Exists" }] };
 
-/** Namespaces go to every member without a policy. It has no name, so no annotation claims it. */
+/** The implicit policy that sends namespaces to every member. It has no name, so bindings do not record it. */
 const namespacePolicy: PropagationPolicy = { spec: { resourceSelectors: [], placement: everyMember } };
 
 /** The annotations by which a binding names its policy. */
@@ -112,8 +112,8 @@ export function claimOf({ metadata }: Readonly<PropagationPolicy>): Record<strin
 }
 
 /**
- * Karmada's order: a namespaced policy before a cluster-wide one, then the priority, the more precise selector, and the name.
- * The policy that the binding names keeps the template while it selects it, unless one that outranks it asks to preempt.
+ * Picks a template's policy in Karmada's order: namespaced before cluster-wide, then by priority, selector precision
+ * and name. The binding's current policy wins while it still matches, unless a higher-ranked one preempts it.
  */
 export function policyOf(
   template: Readonly<Template>,
@@ -139,7 +139,7 @@ export function policyOf(
     : ranked.find((each) => mayPreempt(each, holder) && outranks(each, holder) > 0) ?? holder;
   const isAutomatic = kindKey(template) === "/Namespace" && template.metadata?.labels?.[skipNamespaceLabel] !== "true";
   if (!isAutomatic) return chosen;
-  // A narrower placement would delete the namespace, with all that is in it, from members that have it already.
+  // Always use every member: a narrower placement would delete the namespace and its contents from the others.
   return chosen === undefined ? namespacePolicy : { ...chosen, spec: { ...chosen.spec, placement: everyMember } };
 }
 
@@ -148,7 +148,7 @@ function mayPreempt({ metadata, spec }: Readonly<PropagationPolicy>, holder: Rea
   return spec.preemption === "Always" && !(isLimited && holder.metadata?.namespace === undefined);
 }
 
-/** In the order in which they apply: cluster-wide before namespaced, the more precise later, and then by name. */
+/** Returns the matching overrides in application order: cluster-wide first, then least precise first, then by name. */
 export function overridesOf(
   template: Readonly<Template>,
   candidates: readonly Readonly<OverridePolicy>[],

@@ -1,7 +1,4 @@
-/**
- * This module has the input of a placement, and decides for each member whether replicas must leave and whether new
- * ones may come.
- */
+/** Defines the inputs of a placement, and decides which members must be evacuated and which can take new replicas. */
 import type { Taint, Toleration } from "../../api/gen/types.ts";
 import { findUntoleratedTaint, tolerates } from "../../api/pods.ts";
 import { parseTime } from "../../api/time.ts";
@@ -14,12 +11,12 @@ export interface MemberView {
   readonly name: string;
   readonly cluster: Readonly<Cluster>;
   readonly isReady: boolean;
-  /** See `Liveness`. Announced maintenance is not counted as silence. */
+  /** See `Liveness`. Announced maintenance does not count as downtime. */
   readonly silentMs: number;
   readonly readyMs: number;
-  /** More replicas of the template that fit. */
+  /** The number of additional replicas that fit on the member. */
   readonly room: number;
-  /** The share at which the template is healthy there: 0 for a kind without replicas. Undefined if it is not. */
+  /** The replica count at which the member reported healthy (0 for kinds without replicas); otherwise undefined. */
   readonly healthyAt: number | undefined;
   /** For how long the member has reported the template as unhealthy; undefined if it does not. */
   readonly unhealthyMs: number | undefined;
@@ -31,7 +28,7 @@ export interface Situation {
   readonly replicas: number | undefined;
   readonly mobility: Mobility;
   readonly salt: number;
-  /** The last decision. Its `placement` and `replicas` are those that it was made for. */
+  /** The previous decision, including the `placement` and `replicas` that it was computed for. */
   readonly previous: Omit<BindingSpec, "resource">;
   /** Sorted by name. */
   readonly members: readonly MemberView[];
@@ -40,7 +37,7 @@ export interface Situation {
   readonly now: number;
 }
 
-/** Replicas must leave a member, or they stay although it has a problem: for at least `waitMs`, which may be Infinity. */
+/** Whether to evict replicas from a member with a problem, or leave them for at least `waitMs` (possibly Infinity). */
 export type EvictionDecision =
   | { readonly evicts: EvictionTask["reason"]; readonly message: string }
   | { readonly stays: string; readonly message: string; readonly waitMs: number };
@@ -68,7 +65,7 @@ export function failsBack(situation: Situation): boolean {
   return cluster !== undefined && cluster.failback !== false && mayMove(situation);
 }
 
-/** As on a node: the shortest time of the tolerations that match, Infinity if none has one, and 0 if none matches. */
+/** Returns how long the taints are tolerated: the shortest matching toleration, Infinity if unlimited, 0 if none. */
 function toleratedMs(tolerations: readonly Toleration[], taints: readonly Taint[]): number {
   const matching = tolerations.filter((toleration) => taints.some((taint) => tolerates(toleration, taint)));
   return matching.length === 0
@@ -80,7 +77,7 @@ function healthTaints(effect: string): Taint[] {
   return [notReadyTaint, unreachableTaint].map((key) => ({ key, effect }));
 }
 
-/** Judges a member that has replicas. Undefined if all is well there. */
+/** Decides whether to evict replicas from a member. Returns undefined if the member has no problem. */
 export function verdictOn(member: MemberView, situation: Situation): EvictionDecision | undefined {
   const verdict = problemOf(member, situation);
   if (verdict === undefined || ("stays" in verdict && verdict.waitMs === Infinity)) return verdict;
@@ -120,21 +117,21 @@ function problemOf(member: MemberView, { settings, now }: Situation): EvictionDe
   return problems.find((each) => "evicts" in each) ?? problems[0];
 }
 
-/** Why a member that has no replicas may not get any, whatever its health. */
+/** Returns why a member without replicas is ineligible for them regardless of its health, if it is. */
 export function lastingObjection(member: MemberView, { settings, previous }: Situation): string | undefined {
   const failedHere = ({ fromCluster, reason }: EvictionTask) =>
     fromCluster === member.name && reason === "ApplicationFailure";
   if (previous.gracefulEvictionTasks?.some(failedHere)) return "has just failed to run the workload";
-  // The health taint trails the probes, so `isReady` stands in for it.
+  // Ignore the health taint, which lags behind the probes. `isReady` is checked instead.
   const taints = member.cluster.spec.taints?.filter((taint) => !isHealthTaint(taint));
   const tolerations = settings.placement?.clusterTolerations ?? [];
-  // A taint that is tolerated only for a time would drive the replicas out again.
+  // A NoExecute taint that is tolerated only temporarily would evict the replicas again.
   const taint = findUntoleratedTaint(taints, tolerations, ["NoSchedule"]) ??
     taints?.find((each) => each.effect === "NoExecute" && toleratedMs(tolerations, [each]) < Infinity);
   return taint && `has the taint ${taint.key}:${taint.effect}`;
 }
 
-/** Why a member that has no replicas may not get any at the moment. */
+/** Returns why a member without replicas is currently not healthy enough to receive them, if so. */
 export function healthObjection(member: MemberView, { settings, previous, hasQuorum }: Situation): string | undefined {
   const { cluster } = settings.failover ?? {};
   if (!member.isReady) {

@@ -6,7 +6,7 @@ export function cluster(name: string, spec: Partial<Cluster["spec"]> = {}): Clus
   return { metadata: { name }, spec: { syncMode: "Push", apiEndpoint: `https://${name}`, secretRef, ...spec } };
 }
 
-/** One that has long been Ready, and does not run the template yet. */
+/** Builds a member that has been Ready for an hour and does not run the template yet. */
 export function member(name: string, more: Partial<MemberView> = {}): MemberView {
   return {
     name,

@@ -1,4 +1,4 @@
-/** The status of a Work: how the executor writes it, and what others read from it. */
+/** Builds and reads the status of a Work. */
 import { findCondition, type NewCondition, setConditions } from "../../api/conditions.ts";
 import { isRecord } from "../../api/json_value.ts";
 import { clipUtf8 } from "../../base/bytes.ts";
@@ -12,7 +12,7 @@ export type ApplyResult =
   | { readonly object: Readonly<Template>; readonly kind: Kind }
   | { readonly reason: "AppliedFailed" | "Conflict" | "SuspendDispatching"; readonly message: string };
 
-/** @param before its conditions keep their times */
+/** @param before the previous status, whose condition transition times are kept */
 export function workStatus(
   work: Readonly<Work>,
   before: WorkStatus | undefined,

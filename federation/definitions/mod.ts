@@ -28,7 +28,7 @@ import {
 
 const definition = definer();
 
-/** A member's name is part of a namespace's. */
+/** The length limit leaves room for the prefix of the member's execution namespace. */
 const memberName = text(63 - executionNamespace("").length, "[a-z0-9]([-a-z0-9]*[a-z0-9])?");
 
 const cluster = object({
@@ -63,11 +63,11 @@ const propagationPolicy = about(
 );
 const overridePolicy = about("Changes objects on their way to a member.", object({ "spec!": overrideSpec }));
 
-/** A slash would make the reference's template key that of another object. */
+/** Slashes are forbidden, because they could make the template key collide with another object's. */
 const keyPart = text(1_024, "[^/]+");
 const reference = object({ "apiVersion!": string, "kind!": keyPart, namespace: string, "name!": keyPart, uid: string });
 
-// Only the hub's controllers write bindings and Works, and they write many: the schemas have just what is read unchecked.
+// Only the hub writes bindings and Works, and often, so these schemas cover only fields that are read unchecked.
 const binding = about(
   "The hub's decision on where one object goes.",
   object({ "spec!": { ...object({ "resource!": reference }), ...anyObject }, status: anyObject }),
@@ -123,7 +123,7 @@ export function hubObjects(): Manifest[] {
     }),
     definition(resources.workloadRebalancers, rebalancer, {}),
     ...multiclusterDefinitions,
-    // Works hold copies of Secrets, and the hub's admission does not see the result of an override: the default roles get neither.
+    // The default roles exclude Works, which hold copies of Secrets, and overrides, whose results bypass hub admission.
     partOfRole("view", "system:federation-reader", [
       rule("get list watch", policies.group, policies.resource),
       rule("get list watch", bindings.group, bindings.resource),

@@ -64,6 +64,6 @@ export const importDefinition: CustomResourceDefinition = inAllVersions(
   definition(serviceImports, importSchema, { Type: ".spec.type", IP: ".spec.ips[0]" }),
 );
 
-/** The hub has them too, so that policies can propagate exports. */
+/** These are installed on the hub too, so that policies can propagate ServiceExports. */
 export const multiclusterDefinitions: readonly Manifest[] = [exportDefinition, importDefinition]
   .map((each) => [customResourceDefinitions, each]);

@@ -16,8 +16,8 @@ export function listOf(items: Schema, key?: string): Schema {
 }
 
 /**
- * An object whose `refused` fields are Karmada's but are not served. The schema has to know them: it would otherwise prune them,
- * and a client that does not ask for strict validation would never learn of it.
+ * Adds Karmada fields that are unsupported here to a schema, with a rule that rejects them. Unknown fields would be
+ * pruned silently, unless the client asks for strict validation.
  */
 export function refusing(refused: Readonly<Record<string, Schema>>, schema: Schema): Schema {
   const fields = Object.entries(refused).map(([name, type]) => [

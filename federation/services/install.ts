@@ -17,8 +17,8 @@ export interface ServedResources {
 }
 
 /**
- * Creates the CRDs that a cluster lacks, and waits until they are served. Those that it has are left alone.
- * @return null if the signal has aborted first
+ * Creates missing CRDs and waits until they are served. Existing CRDs are not modified.
+ * @return null if the signal aborts first
  */
 export async function installDefinitions(
   rest: RestClient,

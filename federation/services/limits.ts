@@ -1,8 +1,8 @@
-/** Every bound of Services across clusters. */
+/** Limits for multi-cluster Services. */
 
 /** Services that are reconciled at once in one cluster. */
 export const workersPerCluster = 4;
-/** The first wait for CRDs that are not served yet. It doubles. */
+/** The initial backoff while waiting for CRDs to be served. It doubles on each retry. */
 export const installRetryMs = 50;
-/** A Service that has failed this often in a row is logged as a warning. */
+/** The number of consecutive failures after which a warning is logged. */
 export const failuresBeforeWarning = 8;

@@ -19,9 +19,9 @@ import type { ServedResources } from "./install.ts";
 /** Keys are the `namespace/name` of an exported Service. */
 export interface CacheEvents {
   exportChanged(key: string): void;
-  /** A Service or its endpoints have changed. It need not be exported. */
+  /** Called when a Service or its endpoints change, whether or not it is exported. */
   serviceChanged(key: string): void;
-  /** Something that was imported into this member has changed. */
+  /** Called when an object that was imported into this member changes. */
   importChanged(key: string): void;
   namespaceAdded(name: string): void;
 }
@@ -30,7 +30,7 @@ function isCopy(slice: Readonly<KubeObject>): boolean {
   return slice.metadata?.labels?.[sliceManagedByLabel] === manager;
 }
 
-/** The informers of one member. What they hold can still be read after `stop`. */
+/** The informers of one member. Their caches remain readable after `stop`. */
 export class MemberCache {
   readonly resources: ServedResources;
   readonly #namespaces: Informer<KubeObject>;
@@ -54,7 +54,7 @@ export class MemberCache {
     this.#imports = watch(resources.imports);
   }
 
-  /** Resolves when everything has been listed, and never if it is stopped before. */
+  /** Starts the informers and resolves when all have synced. Never resolves if stopped first. */
   async start(): Promise<void> {
     for (const informer of this.#all) informer.start();
     await Promise.all(this.#all.map(({ synced }) => synced));
@@ -70,7 +70,7 @@ export class MemberCache {
     onChange(this.#services, (service) => {
       events.serviceChanged(keyOf(service));
       keysByLabel(service, importNameLabel).forEach(events.importChanged);
-      // A user's own Service may have the name that a derived one needs.
+      // A user's Service may occupy the name that a derived Service needs.
       const taken = keyOf(service).replace("/derived-", "/");
       if (taken !== keyOf(service)) events.importChanged(taken);
     });
@@ -120,7 +120,7 @@ export class MemberCache {
   }
 }
 
-/** Copies are no source, so nothing is imported twice over. */
+/** Excludes imported slices, so that they are never exported again. */
 function sourceKeys(slice: Readonly<KubeObject>): string[] {
   return isCopy(slice) ? [] : keysByLabel(slice, serviceNameLabel);
 }

@@ -12,7 +12,7 @@ export interface ClusterSet extends Pick<CacheEvents, "exportChanged" | "service
   readonly hubId: string;
   sources(key: string): Source[];
   exportedKeys(): string[];
-  /** A member's state has changed, which concerns every Service. */
+  /** Called when a member's state changes, which affects every Service. */
   stateChanged(): void;
 }
 
@@ -24,7 +24,7 @@ export class MemberServices {
   readonly #scope: Scope;
   readonly #queue: WorkQueue<string>;
   #state: Source["state"];
-  /** The last one that was complete. */
+  /** The most recent cache that finished syncing. */
   #cache: MemberCache | null = null;
 
   constructor(member: Member, set: ClusterSet, deps: FederationDeps) {
@@ -44,7 +44,7 @@ export class MemberServices {
     return { cluster: this.#member.name, state: this.#state, objects: this.#cache?.source(key) ?? null };
   }
 
-  /** A member that is not live is reconciled as a whole when it is again. */
+  /** Enqueues a key if the member is live. Otherwise all its keys are reconciled when it becomes live again. */
   enqueue(key: string): void {
     if (this.#state === "live") this.#queue.add(key);
   }
@@ -53,7 +53,7 @@ export class MemberServices {
     return this.#scope.stop();
   }
 
-  /** Follows the member until `signal` aborts. Old informers would show a dead member's endpoints until their back-off ends. */
+  /** Watches the member until `signal` aborts. It uses new informers, since old ones are stale while they back off. */
   async connect(signal: AbortSignal): Promise<void> {
     const { name, rest } = this.#member;
     signal.addEventListener("abort", () => this.#setState("silent"));

@@ -8,7 +8,7 @@ import { type ClusterSet, MemberServices } from "./member_services.ts";
 export interface ServicesContext {
   readonly hub: RestClient;
   readonly hubId: string;
-  /** It must have synced: whatever was imported from a cluster that it lacks is deleted. */
+  /** Must already be synced, because imports from any cluster missing here are deleted. */
   readonly members: Pick<Members, "subscribe">;
   readonly scope: Scope;
 }
@@ -46,6 +46,6 @@ export function startMultiClusterServices({ hub, hubId, members, scope }: Servic
     },
   });
   scope.signal.addEventListener("abort", () => byName.forEach((member) => void member.stop()));
-  // After the listeners above, so that neither a member that leaves nor the hub's stop is taken for silence.
+  // Registered after the listeners above, so that a member leaving or a hub shutdown is not mistaken for an outage.
   whileReady({ members, scope, deps }, ({ name }, { signal }) => void byName.get(name)?.connect(signal));
 }

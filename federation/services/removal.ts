@@ -7,7 +7,7 @@ import { managedByLabel, manager, sliceManagedByLabel } from "./core/types.ts";
 /** Deletes what was imported into a cluster that has left its federation, and the hub's Lease. Its exports stay. */
 export async function removeImports(rest: RestClient, hubId: string): Promise<void> {
   const lease = hubLease(hubId);
-  // A hub that still runs the code of ac49c45b has neither a Lease nor a label.
+  // A hub running release ac49c45b creates no Lease and sets no hub label.
   const isAnnounced = await rest.get(leases, lease.name, lease.namespace).catch(nullIfNotFound) !== null;
   async function removeAll(info: ResourceInfo, labelSelector: string): Promise<void> {
     const list = await rest.list(info, { labelSelector }).catch(nullIfNotFound);

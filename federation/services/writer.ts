@@ -34,8 +34,8 @@ export interface WriteTarget {
 }
 
 /**
- * Performs the writes in order. One that is refused, by a quota for example, does not hold up the others.
- * @param isCurrent whether to go on, asked before each write
+ * Performs the writes in order, continuing after a failure such as a quota rejection.
+ * @param isCurrent checked before each write, which is skipped if it returns false
  * @throws the first error
  */
 export async function performWrites(

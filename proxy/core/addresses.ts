@@ -1,7 +1,7 @@
-/** IPv4 addresses as numbers, and ranges of them. Every connection and endpoint passes through here. */
+/** Represents IPv4 addresses and ranges as numbers. This is on the hot path for every connection and endpoint. */
 import { type Ipv4Range, parseIpv4, parseIpv4Range, parseIpv4Sloppy } from "../../base/ip.ts";
 
-/** Returns the number of an IPv4 address. Any other text gives NaN, which is in no range. */
+/** Converts an IPv4 address to a number. Any other text gives NaN, which is in no range. */
 export function addressNumber(address: string): number {
   return parseIpv4Sloppy(address) ?? NaN;
 }
@@ -11,7 +11,7 @@ export function isHostAddress(address: string | undefined): address is string {
   return address !== undefined && !address.startsWith("0") && parseIpv4(address) !== undefined;
 }
 
-/** The kernel would take the low 16 bits of any other number, which may be another object's port. */
+/** Returns whether a port is valid. The kernel would truncate other numbers to 16 bits, aliasing another port. */
 export function isPort(port: number | undefined): port is number {
   return port !== undefined && Number.isInteger(port) && port >= 1 && port <= 0xffff;
 }

@@ -1,6 +1,6 @@
 import type { Endpoint, Route } from "./table.ts";
 
-/** The endpoint that each client was sent to, for Services with affinity. The least recently used entries go first. */
+/** An LRU map of each client's endpoint, for Services with session affinity. */
 export interface AffinityMap {
   readonly entries: Map<string, { readonly key: string; readonly untilMs: number }>;
   readonly bound: number;
@@ -14,7 +14,7 @@ export interface Choice {
   readonly route: Route;
   readonly endpoints: readonly Endpoint[];
   readonly clientIP: string;
-  /** Endpoints that did not answer for this very connection, as `ip:port`. */
+  /** The endpoints that already failed for this connection, as `ip:port`. */
   readonly tried: ReadonlySet<string>;
 }
 
@@ -23,11 +23,10 @@ export function endpointKey(endpoint: Endpoint): string {
 }
 
 /**
- * Picks an endpoint: the client's own when the service has affinity and that endpoint is still there, otherwise any. With
- * affinity a client that nobody remembers gets the endpoint that any proxy would give it: should the one that served it die,
- * the next one goes on the same way.
+ * Picks an endpoint: at random, or with session affinity the client's previous one if it still exists. A new client
+ * with affinity is assigned by hash, so that another proxy makes the same choice if this one dies.
  * @param random in [0, 1) @param now milliseconds, monotonic
- * @returns null when there is none left to try
+ * @returns null if no untried endpoint remains
  */
 export function choose(choice: Choice, affinity: AffinityMap, random: number, now: number): Endpoint | null {
   const { route, clientIP, tried } = choice;
@@ -45,18 +44,18 @@ export function choose(choice: Choice, affinity: AffinityMap, random: number, no
     }
   }
   if (route.affinityMs === 0) return candidates[Math.floor(random * candidates.length)] ?? null;
-  const chosen = nearest(clientIP, candidates);
+  const chosen = chooseByHash(clientIP, candidates);
   remember(affinity, key, chosen, now + route.affinityMs);
   return chosen;
 }
 
-/** Rendezvous hashing (Thaler and Ravishankar 1998): another endpoint more or less moves no more clients than it must. */
-function nearest(clientIP: string, candidates: readonly Endpoint[]): Endpoint {
+/** Picks by rendezvous hashing (Thaler and Ravishankar 1998), so that endpoint changes move few clients. */
+function chooseByHash(clientIP: string, candidates: readonly Endpoint[]): Endpoint {
   const weight = (endpoint: Endpoint) => hash(`${clientIP} ${endpointKey(endpoint)}`);
   return candidates.reduce((best, each) => weight(each) > weight(best) ? each : best);
 }
 
-/** FNV-1a, then mixed until every bit depends on every other: addresses differ in their last digits only. */
+/** Computes FNV-1a with a final avalanche step, since addresses differ only in their last digits. */
 function hash(text: string): number {
   let value = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) value = Math.imul(value ^ text.charCodeAt(i), 0x01000193);

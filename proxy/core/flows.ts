@@ -1,18 +1,15 @@
 import type { Endpoint } from "./table.ts";
 
-/** One client's datagrams to one service port, and where they go. */
+/** A UDP flow from one client to one Service port, and its chosen endpoint. */
 export interface Flow {
   /** The key identifies the binding and the client together. */
   readonly key: string;
-  /** The binding's, `ip:port`. */
+  /** The `ip:port` that the client sends to. */
   readonly binding: string;
   readonly endpoint: Endpoint;
 }
 
-/**
- * Flows in order of last use, so that the oldest is always the first: what is to be evicted, or has been idle for too
- * long, is found without looking at the others. Times are monotonic milliseconds.
- */
+/** An LRU table of flows, so that eviction and idle expiry need no scan. Times are monotonic milliseconds. */
 export class FlowTable<F extends Flow> {
   readonly #bound: number;
   readonly #idleMs: number;
@@ -27,7 +24,7 @@ export class FlowTable<F extends Flow> {
     return this.#flows.size;
   }
 
-  /** The flow, used now. */
+  /** Returns the flow and marks it as most recently used. */
   use(key: string, now: number): F | null {
     const known = this.#flows.get(key);
     if (known === undefined) return null;
@@ -48,7 +45,7 @@ export class FlowTable<F extends Flow> {
     return null;
   }
 
-  /** Takes out and returns what has been idle for too long. */
+  /** Removes and returns the flows that have been idle for too long. */
   expire(now: number): F[] {
     const expired: F[] = [];
     for (const [key, { flow, usedMs }] of this.#flows) {
@@ -59,7 +56,7 @@ export class FlowTable<F extends Flow> {
     return expired;
   }
 
-  /** Takes out and returns the flows that `keep` refuses. */
+  /** Removes and returns the flows for which `keep` is false. */
   retain(keep: (flow: F) => boolean): F[] {
     const dropped: F[] = [];
     for (const [key, { flow }] of this.#flows) {

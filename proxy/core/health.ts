@@ -5,11 +5,11 @@ import { isPort } from "./addresses.ts";
 export interface HealthCheck {
   readonly port: number;
   readonly service: { readonly namespace: string; readonly name: string };
-  /** Ready ones alone: a balancer is to leave a node whose pods terminate while they still serve. */
+  /** Counts only ready endpoints, so that a load balancer drains a node while its pods are terminating. */
   readonly localEndpoints: number;
 }
 
-/** Null: the Service has no such port. */
+/** Builds a Service's health check, or returns null if it has no `healthCheckNodePort`. */
 export function healthCheckOf(
   { metadata, spec }: Readonly<Service>,
   slices: readonly Readonly<EndpointSlice>[],

@@ -3,8 +3,8 @@ import { isDeleted } from "../../api/meta.ts";
 import { type Endpoint, type Route, routeKey } from "./table.ts";
 
 /**
- * The ports that pods of one node ask for at the node's address (`hostPort`), as routes like those of Services, which have
- * no address of their own. A pod that ends gives way to one that has come in its place.
+ * Builds routes, without a cluster IP, for the `hostPort`s of a node's pods. A terminating pod yields its port to its
+ * replacement.
  */
 export function hostPortRoutes(pods: readonly Readonly<Pod>[], nodeAddress: string): [string, Route][] {
   const routes = new Map<string, Route>();
@@ -12,7 +12,7 @@ export function hostPortRoutes(pods: readonly Readonly<Pod>[], nodeAddress: stri
     const podIP = pod.status?.podIP ?? "";
     const isOver = pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";
     if (podIP === "" || isOver || pod.spec?.hostNetwork === true) continue;
-    // Init containers that go on beside the others have ports too.
+    // Include init containers, since sidecars can have ports too.
     for (const container of [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []]) {
       for (const { hostPort = 0, containerPort, hostIP = "", protocol = "TCP" } of container.ports ?? []) {
         if (hostPort === 0 || (protocol !== "TCP" && protocol !== "UDP")) continue;

@@ -2,17 +2,17 @@ import { lowPortOffset } from "../limits.ts";
 import type { Permits } from "./permits.ts";
 import type { Endpoint, Route, RouteTable } from "./table.ts";
 
-/** An address to be listened on, and which route it leads to. */
+/** An address to listen on, and the route that serves it. */
 export interface Binding {
   readonly ip: string;
   readonly port: number;
-  /** Into the route table. */
+  /** The key in the route table. */
   readonly route: string;
   /** The owner of the address: the Service, one node, or the machine with all its nodes. */
   readonly at: "service" | "node" | "machine";
-  /** The name of that node. */
+  /** The node's name, if `at` is "node". */
   readonly node?: string;
-  /** One proxy serves all its clients, because only who saw a client before knows where it went. */
+  /** Whether a single proxy must serve all clients, because session affinity state is per process. */
   readonly exclusive: boolean;
 }
 
@@ -23,8 +23,8 @@ export interface OwnNode {
 }
 
 /**
- * One protocol's addresses of all routes by `ip:port`. Routes without endpoints have none: so their clients are refused
- * instead of accepted for nothing. An address that two services claim is the first one's.
+ * Returns the addresses to listen on for one protocol, by `ip:port`. Routes without endpoints are skipped, so that
+ * connections are refused. If two Services claim an address, the first wins.
  */
 export function bindingsOf(
   table: RouteTable,
@@ -44,25 +44,25 @@ export function bindingsOf(
     if (nodePort === 0 || own === null || externalByNode?.get(own.name)?.length === 0) continue;
     add({ ip: own.address, port: nodePort, route, at: "node", node: own.name, exclusive: affinityMs > 0 });
   }
-  // Last, for these are words of a Service's author: they take nobody else's address.
+  // Add user-supplied external IPs last, so that they cannot take over a cluster IP or node port.
   for (const [route, { externalIPs, port, affinityMs }] of served) {
     for (const ip of externalIPs) add({ ip, port, route, at: "machine", exclusive: affinityMs > 0 });
   }
   return bindings;
 }
 
-/** How a node's network tells proxies of their clients, and clients the way to them. */
+/** The node network's lookups that a proxy needs: which node a client is on, and which port to listen on. */
 export interface NodeNetwork {
-  /** The node that an address belongs to; null: it is no pod's. */
+  /** Returns the node of a pod address, or null for other addresses. */
   readonly nodeOf: (address: string) => string | null;
-  /** Where the kernel leads who dials this port of this address; null: there. */
+  /** Returns the port to which the kernel redirects connections for this address and port, or null if it does not. */
   readonly listenPort: (address: string, port: number) => number | null;
 }
 
-/** Where all of the machine's addresses are on the loopback. */
+/** The network of a machine whose addresses are all on the loopback interface. */
 export const loopbackNetwork: NodeNetwork = { nodeOf: () => null, listenPort: () => null };
 
-/** Ports at which a binding can be served, the best first. Those below 1024 need a right that the process may lack. */
+/** Returns the ports to try for a binding, best first. Ports below 1024 get a fallback, as they need privileges. */
 export function portsFor({ ip, port }: Binding, { listenPort }: NodeNetwork): number[] {
   const led = listenPort(ip, port);
   if (led !== null) return [led];
@@ -75,14 +75,14 @@ export function permitted(
   { route: { protocol }, binding, clientIP }: { route: Route; binding: Binding; clientIP: string },
   permits: Permits,
 ): readonly Endpoint[] {
-  // Only the machine itself has the address that it dials.
+  // A client whose source equals the destination address is the machine itself, which is always allowed.
   if (clientIP === binding.ip) return endpoints;
   return endpoints.filter(({ ip, port }) => permits({ from: clientIP, to: ip, protocol, port }));
 }
 
 /**
- * Returns the endpoints that may serve a client that came by `binding`.
- * @param clientNode null: the client is no pod, and every node of this machine is as near to it
+ * Returns the endpoints that may serve a client that connected to `binding`.
+ * @param clientNode null if the client is not a pod, in which case no node is preferred
  */
 export function endpointsFor(route: Route, { at, node = "" }: Binding, clientNode: string | null): readonly Endpoint[] {
   switch (at) {

@@ -5,7 +5,10 @@ import type { Direction, Policies, Ports } from "./policies.ts";
 
 export type Permits = (connection: Connection) => boolean;
 
-/** Judges what a proxy carries itself, where the kernel sees two connections. `kernel/policy_table.ts` says the same in rules. */
+/**
+ * Evaluates NetworkPolicies for traffic through the userspace proxy, which the kernel sees as two separate connections.
+ * `kernel/policy_table.ts` implements the same logic as nftables rules.
+ */
 export function permitsBy(policies: Policies, machine: Machine, ranges: PodRanges): Permits {
   const nodes = new Set(machine.nodes.map((node) => node.address));
   const others = new Set(machine.others);
@@ -14,11 +17,11 @@ export function permitsBy(policies: Policies, machine: Machine, ranges: PodRange
   const podSpans = machine.nodes.map(podSpanOf);
   const isIn = (group: number, address: string) => policies.groups[group]?.has(address) === true;
 
-  function lets(direction: Direction, connection: Connection): boolean {
+  function isAllowed(direction: Direction, connection: Connection): boolean {
     const all = policies.rules[direction];
     if (all === null) return true;
     const [pod, peer] = direction === "egress" ? [connection.from, connection.to] : [connection.to, connection.from];
-    // A pod runs before the API shows its address. Until then nobody knows which policies are its own.
+    // A pod starts before the API shows its IP. Deny its traffic until then, since its policies are unknown.
     if (!policies.known.has(pod)) return !podSpans.some((span) => isInSpan(addressNumber(pod), span));
     const own = all.filter(({ group }) => isIn(group, pod));
     return own.length === 0 ||
@@ -39,11 +42,11 @@ export function permitsBy(policies: Policies, machine: Machine, ranges: PodRange
   return (connection) => {
     const { from, to } = connection;
     if (from === to || nodes.has(from) || nodes.has(to) || others.has(from) || isOwn(from)) return true;
-    return lets("egress", connection) && lets("ingress", connection);
+    return isAllowed("egress", connection) && isAllowed("ingress", connection);
   };
 }
 
-/** The addresses that a node gives to pods. */
+/** Returns the range of addresses that a node allocates to pods. */
 export function podSpanOf({ podCidr }: LocalNode): Ipv4Range {
   const block = addressNumber(podCidr.split("/")[0] ?? "");
   return { first: block + 2, last: block + 254 };

@@ -23,27 +23,27 @@ export type Direction = "ingress" | "egress";
 export const directions: readonly Direction[] = ["egress", "ingress"];
 
 /**
- * NetworkPolicies with addresses in the place of selectors. Rules name groups by their index, so that pods that come and go
- * change groups alone.
+ * NetworkPolicies with selectors resolved to addresses. Rules refer to groups by index, so that pod churn changes only
+ * the groups.
  */
 export interface Policies {
-  /** Null: no policy speaks of that direction. */
+  /** The policies for each direction; null if there are none. */
   readonly rules: Readonly<Record<Direction, readonly Policy[] | null>>;
-  /** Addresses of the pods that one selector picks. */
+  /** For each selector, the addresses of the pods that it matches. */
   readonly groups: readonly ReadonlySet<string>[];
-  /** For one name and protocol of a port: its numbers, by the address of the pod. */
+  /** For each port name and protocol, the port numbers by pod address. */
   readonly namedPorts: readonly ReadonlyMap<string, readonly number[]>[];
   /** Addresses of all pods. */
   readonly known: ReadonlySet<string>;
 }
 
-/** Isolates a group in one direction, but for what it allows. */
+/** Isolates a group of pods in one direction, except for the traffic in `allows`. */
 export interface Policy {
   readonly group: number;
   readonly allows: readonly Allowance[];
 }
 
-/** Any of the peers with any of the ports; null: all. */
+/** Allows any of the peers on any of the ports. Null means all. */
 export interface Allowance {
   readonly peers: readonly (Ipv4Range | { readonly group: number })[] | null;
   readonly ports: readonly Ports[] | null;
@@ -51,7 +51,9 @@ export interface Allowance {
 
 export type Ports = { readonly protocol: Protocol } & (Ipv4Range | { readonly named: number });
 
-/** Null: there are none. @see https://kubernetes.io/docs/concepts/services-networking/network-policies/ */
+/**
+ * Returns null if there are no policies. @see https://kubernetes.io/docs/concepts/services-networking/network-policies/
+ */
 export function compilePolicies(objects: PolicyObjects): Policies | null {
   if (objects.policies.length === 0) return null;
   const index = new PodIndex(objects);
@@ -63,7 +65,7 @@ export function compilePolicies(objects: PolicyObjects): Policies | null {
       peers: peers.length === 0 ? null : peers.flatMap((peer) => peersOf(peer, namespace, index)),
       ports: ports.length === 0 ? null : ports.flatMap((port) => portsOf(port, index) ?? []),
     });
-    // The API fills `policyTypes` in.
+    // The apiserver defaults `policyTypes`.
     if (spec.policyTypes?.includes("Ingress")) {
       (rules.ingress ??= []).push({ group, allows: (spec.ingress ?? []).map(({ from, ports }) => allow(from, ports)) });
     }
@@ -79,11 +81,11 @@ function peersOf(peer: NetworkPolicyPeer, namespace: string, index: PodIndex): N
   if (ipBlock === undefined) return [{ group: index.group(namespaceSelector ?? namespace, podSelector) }];
   const whole = spanOf(ipBlock.cidr);
   const holes = (ipBlock.except ?? []).map(spanOf);
-  // An exception that cannot be read must not let in whom it was meant to keep out.
+  // Fail closed: if an `except` CIDR is invalid, the block allows nothing.
   return whole === null || !holes.every((hole) => hole !== null) ? [] : spansWithout(whole, holes);
 }
 
-/** Null: they are invalid, and allow nothing. */
+/** Converts a policy port. Returns null, which allows nothing, if it is invalid. */
 function portsOf({ port, endPort, protocol: given }: NetworkPolicyPort, index: PodIndex): Ports | null {
   const protocol = protocolOf(given);
   if (typeof port === "string") return { protocol, named: index.namedPort(port, protocol) };
@@ -92,7 +94,7 @@ function portsOf({ port, endPort, protocol: given }: NetworkPolicyPort, index: P
   return isPort(port) && isPort(last) && port <= last ? { protocol, first: port, last } : null;
 }
 
-/** Answers each question once, however many policies ask it. */
+/** Resolves selectors and named ports to pod addresses, caching the results across policies. */
 class PodIndex {
   readonly groups: Set<string>[] = [];
   readonly namedPorts: Map<string, number[]>[] = [];
@@ -101,11 +103,11 @@ class PodIndex {
   readonly #namespaces: PolicyObjects["namespaces"];
   /** Addresses by `namespace`, and by `namespace label=value`. */
   readonly #addresses = new Map<string, string[]>();
-  readonly #answers = new Map<string, number>();
+  readonly #cachedIndexes = new Map<string, number>();
 
   constructor({ pods, namespaces }: PolicyObjects) {
     this.#namespaces = namespaces;
-    // The API may still show a pod whose address has gone to another.
+    // The API may still show an old pod whose IP was reused, so prefer non-terminating, then newer pods.
     const claim = ({ metadata }: Pod) => `${metadata?.deletionTimestamp ? 0 : 1} ${metadata?.creationTimestamp}`;
     for (const pod of pods) {
       const ip = pod.status?.podIP ?? "";
@@ -120,10 +122,10 @@ class PodIndex {
     }
   }
 
-  /** @param where the name of a namespace, or which */
+  /** Returns the index of the group of matching pods. @param where a namespace name or selector */
   group(where: string | LabelSelector, selector: LabelSelector): number {
-    return this.#answers.getOrInsertComputed(JSON.stringify([where, selector]), () => {
-      const isPicked = picks(selector);
+    return this.#cachedIndexes.getOrInsertComputed(JSON.stringify([where, selector]), () => {
+      const isPicked = compileSelector(selector);
       const members = this.#namespacesOf(where).flatMap((namespace) =>
         indexKeys(namespace, selector.matchLabels).map((key) => this.#addresses.get(key) ?? [])
           .reduce((fewest, each) => each.length < fewest.length ? each : fewest)
@@ -134,7 +136,7 @@ class PodIndex {
   }
 
   namedPort(name: string, protocol: Protocol): number {
-    return this.#answers.getOrInsertComputed(`${name}/${protocol}`, () => {
+    return this.#cachedIndexes.getOrInsertComputed(`${name}/${protocol}`, () => {
       const found = new Map<string, number[]>();
       for (const [ip, { spec }] of this.pods) {
         for (const container of [...spec?.containers ?? [], ...spec?.initContainers?.filter(isSidecar) ?? []]) {
@@ -148,7 +150,7 @@ class PodIndex {
 
   #namespacesOf(where: string | LabelSelector): string[] {
     if (typeof where === "string") return [where];
-    const isPicked = picks(where);
+    const isPicked = compileSelector(where);
     return this.#namespaces.flatMap(({ metadata }) => isPicked(metadata?.labels) ? metadata?.name ?? [] : []);
   }
 }
@@ -157,8 +159,8 @@ function indexKeys(namespace: string, labels: Labels = {}): string[] {
   return [namespace, ...Object.entries(labels).map(([label, value]) => `${namespace} ${label}=${value}`)];
 }
 
-/** One that cannot be read picks nothing, and keeps no other policy from being enforced. */
-function picks(object: LabelSelector): (labels: Labels | undefined) => boolean {
+/** Compiles a selector. An invalid one matches nothing, so that other policies are still enforced. */
+function compileSelector(object: LabelSelector): (labels: Labels | undefined) => boolean {
   try {
     const selector = selectorFromObject(object) ?? [];
     return (labels) => matchesSelector(selector, labels);

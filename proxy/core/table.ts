@@ -2,7 +2,7 @@ import type { EndpointHints, EndpointSlice, Service } from "../../api/gen/types.
 import type { Protocol } from "../types.ts";
 import { isHostAddress, isPort } from "./addresses.ts";
 
-/** Where a connection may go. */
+/** A backend to which connections can be forwarded. */
 export interface Endpoint {
   readonly ip: string;
   readonly port: number;
@@ -10,23 +10,23 @@ export interface Endpoint {
   readonly node: string;
 }
 
-/** One port of one service: what is listened on, and where that leads. Immutable. */
+/** One port of a Service: its frontend addresses and its endpoints. Immutable. */
 export interface Route {
   /** `namespace/name:port`, for logs. */
   readonly name: string;
   readonly protocol: Protocol;
   /** "" when it has none. */
   readonly clusterIP: string;
-  /** Addresses of the machine itself at which the port is served too: `externalIPs`, and what a load balancer gave. */
+  /** Further addresses that serve the port: `externalIPs` and load balancer ingress IPs. */
   readonly externalIPs: readonly string[];
   readonly port: number;
   /** 0 when it has none. */
   readonly nodePort: number;
-  /** Sorted by ip, then port. Ready ones; when none is ready, those that serve while they terminate. */
+  /** The ready endpoints, or the serving terminating ones if none is ready. Sorted by IP, then port. */
   readonly endpoints: readonly Endpoint[];
   /**
-   * The endpoints that serve each node's pods, under `internalTrafficPolicy` or hints; null means all. Any proxy may
-   * get any node's clients.
+   * The endpoints for each node's pods under `internalTrafficPolicy` or hints; null means all. It covers all nodes,
+   * because any proxy may receive any node's clients.
    */
   readonly internalByNode: ByNode | null;
   /** The endpoints that serve each node's node port, under `externalTrafficPolicy` or hints; null means all. */
@@ -35,20 +35,20 @@ export interface Route {
   readonly affinityMs: number;
 }
 
-/** Has every node of {@linkcode RouteContext.zones}. */
+/** Has an entry for every node in {@linkcode RouteContext.zones}. */
 type ByNode = ReadonlyMap<string, readonly Endpoint[]>;
 
 /** The facts about nodes that routes depend on. */
 export interface RouteContext {
   /** The nodes of this machine, each with its zone or "". */
   readonly zones: ReadonlyMap<string, string>;
-  /** Such endpoints of a node are left out: their addresses may be somebody else's on a real network. */
+  /** Detects simulated pod addresses. Those endpoints are omitted, as real hosts may own the addresses. */
   readonly isSimulated: (address: string) => boolean;
-  /** The cluster gives this address to Services: none takes it by `externalIPs`. */
+  /** Detects addresses that the cluster allocates to Services, which `externalIPs` must not claim. */
   readonly isGivenOut: (address: string) => boolean;
 }
 
-/** Routes by `clusterIP:port/protocol`, in that order. Never changed: a new one takes its place. */
+/** Routes keyed and sorted by `clusterIP:port/protocol`. The table is replaced on change, never mutated. */
 export type RouteTable = ReadonlyMap<string, Route>;
 
 const serviceLabel = "kubernetes.io/service-name";
@@ -80,7 +80,7 @@ export function tableOf(routes: readonly Route[]): RouteTable {
   const keyed = routes.map((route) =>
     [routeKey(route.clusterIP || route.name, route.port, route.protocol), route] as const
   );
-  // Maps keep the order of insertion: sorted, so that it does not depend on who came first.
+  // Sort the keys, so that iteration order does not depend on the order of events.
   return new Map(keyed.sort(([a], [b]) => a < b ? -1 : a > b ? 1 : 0));
 }
 
@@ -92,9 +92,9 @@ function isProxied(service: Readonly<Service>): boolean {
 }
 
 /**
- * Earlier releases stored objects that the API now refuses. Their invalid addresses and ports are left out, so that they
- * cannot collide with those of others.
- * @param slices its own
+ * Builds a Service's routes. Invalid addresses and ports, which earlier releases could store, are skipped so that they
+ * cannot collide with other Services.
+ * @param slices the Service's EndpointSlices
  */
 export function routesOf(
   service: Readonly<Service>,
@@ -107,7 +107,7 @@ export function routesOf(
     ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? defaultAffinitySeconds
     : 0;
   const ingress = service.status?.loadBalancer?.ingress ?? [];
-  // A balancer of `ipMode: Proxy` wants to see the connections itself.
+  // With `ipMode: Proxy`, traffic must go through the load balancer, so its IP is not intercepted.
   const balancers = ingress.flatMap(({ ip, ipMode }) => ipMode === "Proxy" ? [] : ip ?? []);
   const given = [...spec.externalIPs?.filter((ip) => !context.isGivenOut(ip)) ?? [], ...balancers];
   const externalIPs = [...new Set(given.filter(isHostAddress))];
@@ -145,7 +145,7 @@ function candidatesOf(
     if (!isPort(port) || slice.addressType !== "IPv4") continue;
     for (const endpoint of slice.endpoints ?? []) {
       const { ready, serving, terminating } = endpoint.conditions ?? {};
-      // All addresses of an endpoint are one backend: the first stands for it.
+      // An endpoint's addresses are interchangeable, so use the first.
       const ip = endpoint.addresses?.[0];
       if (!isHostAddress(ip)) continue;
       const candidate = {
@@ -157,7 +157,7 @@ function candidatesOf(
         terminating: terminating ?? false,
         hints: endpoint.hints,
       };
-      // An endpoint that moves between slices is in two of them for a moment: the readier statement counts.
+      // An endpoint that is moving between slices briefly appears in both. Prefer the ready entry.
       const key = `${ip}:${port}`;
       const old = found.get(key);
       if (old === undefined || (!old.ready && candidate.ready)) found.set(key, candidate);
@@ -172,8 +172,8 @@ function localByNode(candidates: readonly Candidate[], { zones }: RouteContext):
 }
 
 /**
- * KEP-2433 and KEP-3015: hints of a kind count when every ready endpoint has them, and some are for this node, or else for
- * its zone. Null: none count.
+ * Applies topology hints (KEP-2433, KEP-3015). Node hints, then zone hints, are used if every ready endpoint has them
+ * and some match. Returns null if there are no hints.
  */
 function hintedByNode(
   candidates: readonly Candidate[],
@@ -192,7 +192,7 @@ function hintedByNode(
   );
 }
 
-/** KEP-1669: without a ready endpoint, those that still serve while they terminate. */
+/** Returns the ready endpoints, or the serving terminating ones if none is ready (KEP-1669). */
 function usable(candidates: readonly Candidate[]): Endpoint[] {
   const ready = candidates.filter((each) => each.ready);
   const chosen = ready.length > 0 ? ready : candidates.filter((each) => each.serving && each.terminating);

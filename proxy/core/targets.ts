@@ -3,13 +3,13 @@ import type { LocalNode, PodRanges, Protocol } from "../types.ts";
 import { inRanges } from "./addresses.ts";
 import type { Endpoint, Route } from "./table.ts";
 
-/** An address at which the kernel leads connections to endpoints. */
+/** An address whose connections the kernel forwards to endpoints. */
 export interface Target {
   readonly ip: string;
   readonly port: number;
   readonly protocol: Protocol;
   readonly endpoints: readonly Endpoint[];
-  /** For pods of these nodes, in the place of `endpoints`. */
+  /** Overrides `endpoints` for the pods of these nodes. */
   readonly byNode: ReadonlyMap<string, readonly Endpoint[]> | null;
 }
 
@@ -20,10 +20,10 @@ export interface Shares {
 }
 
 /**
- * Shares a Service's routes between the kernel and the proxies. Those keep what needs a memory of clients; endpoints on the
- * loopback, to which the kernel routes nothing of a pod's; and addresses outside the cluster for all but pods, so that no
- * Service can take the machine's own connections with the world. While new pods are held back (`holdsPods`) they keep DNS, too:
- * they can let a question wait, where the kernel would drop it.
+ * Splits a Service's routes between the kernel and the userspace proxies. The proxies handle session affinity; loopback
+ * endpoints, which the kernel cannot route to from pods; and non-pod traffic to external IPs, so that a Service cannot
+ * hijack the machine's own outbound connections. While new pods are blocked (`holdsPods`) they also handle DNS, because
+ * they can delay a query that the kernel would drop.
  */
 export function sharing(
   ranges: PodRanges,
@@ -55,12 +55,12 @@ export function sharing(
   };
 }
 
-/** Assigns addresses to Services. An address that several claim goes to the first by name, whichever came first. */
+/** Assigns addresses to Services. If several claim one address, the first by name wins, regardless of event order. */
 export class Claims {
   readonly #byService = new Map<string, readonly string[]>();
   readonly #byAddress = new Map<string, { readonly service: string; readonly target: Target }[]>();
 
-  /** @returns the addresses that may lead elsewhere now, as `ip:port/protocol` */
+  /** Replaces a Service's targets. @returns the addresses that may have changed, as `ip:port/protocol` */
   set(service: string, targets: readonly Target[]): string[] {
     const old = this.#byService.get(service) ?? [];
     for (const address of old) {

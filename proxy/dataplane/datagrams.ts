@@ -43,15 +43,15 @@ interface ClientFlow extends Flow {
   readonly early: Uint8Array[];
   dropped: boolean;
   readonly openedAt: number;
-  /** All that the client has sent, while it is little and nobody has answered: questions, most likely. Null: it is not. */
+  /** The client's datagrams, kept for resending while they are few and unanswered (probably DNS). Otherwise null. */
   questions: Uint8Array[] | null;
 }
 
 /**
- * UDP by userspace. An address can be bound by one process only, so whichever proxy binds it first serves it for the
- * cluster; the others try again from time to time and so take over when it dies. Each client of a service port has a
- * flow: an endpoint, and a socket of its own for that endpoint's answers. A flow ends when it has been idle, when its
- * endpoint has gone, or when it is the oldest of too many. Questions that an endpoint took with it are asked again.
+ * The userspace UDP proxy. Only one process can bind an address, so the first proxy to do so serves it for the cluster,
+ * and the others retry periodically to take over if it dies. Each client gets a flow: an endpoint and a dedicated
+ * socket for replies. A flow ends when it is idle, evicted, or its endpoint is removed, in which case its unanswered
+ * queries are resent.
  */
 export class DatagramDataplane {
   readonly #own: OwnNode | null;
@@ -61,7 +61,9 @@ export class DatagramDataplane {
   readonly #flows = new FlowTable<ClientFlow>(limits.maxFlows, limits.flowIdleMs);
   readonly #datagramsTotal: Counter;
   readonly #flowCount: Gauge;
-  /** The newest that policies let nowhere. Their client may be a pod that has just started, of which those had not heard. */
+  /**
+   * Recent DNS queries denied by policy. They are retried, since the client may be a pod that policies do not know yet.
+   */
   readonly #denied: { key: string; datagram: Uint8Array; client: DatagramAddress; cameAt: number }[] = [];
   #table: RouteTable = new Map();
   readonly #mutex = new Mutex();
@@ -80,11 +82,11 @@ export class DatagramDataplane {
   /** Replaces the table at once. Resolves when each address is bound here, or found to belong to another proxy. */
   apply(table: RouteTable): Promise<void> {
     this.#table = table;
-    // Answers of an endpoint that has gone will not come: the client's next datagram goes elsewhere.
+    // Drop flows whose endpoint was removed, so that the client's next datagram picks a new one.
     const gone = this.#flows.retain((flow) => this.#isCurrent(flow));
     this.#drop(gone);
     const since = this.#deps.clock.monotonic() - limits.questionMs;
-    // Resolvers wait for seconds before they ask again. Longer talks are the client's to begin again.
+    // Resend recent queries, since resolvers wait seconds to retry. Clients must restart longer exchanges themselves.
     for (const { binding, questions, client, openedAt } of gone) {
       if (openedAt > since) { for (const question of questions ?? []) this.#received(binding, question, client); }
     }
@@ -140,7 +142,7 @@ export class DatagramDataplane {
     }
     if (!missing || this.#stopped) return;
     this.#retry?.cancel();
-    // Not all at once, should many wait for one that has died.
+    // Add jitter, so that proxies waiting to take over an address do not all retry at once.
     const waitMs = limits.electionRetryMs * (0.75 + 0.5 * this.#deps.random.next());
     this.#retry = this.#deps.timers.schedule(waitMs, () => void this.apply(this.#table));
   }
@@ -167,7 +169,7 @@ export class DatagramDataplane {
     return null;
   }
 
-  /** @param cameAt of one that was denied before */
+  /** Forwards a client's datagram. @param cameAt the original arrival time, when retrying a denied one */
   #received(key: string, datagram: Uint8Array, client: DatagramAddress, cameAt?: number): void {
     if (this.#stopped) return;
     const flow = this.#flows.use(`${key} ${client.host}:${client.port}`, this.#deps.clock.monotonic()) ??
@@ -186,7 +188,7 @@ export class DatagramDataplane {
     else if (flow.early.length < limits.maxEarlyDatagrams) flow.early.push(datagram);
   }
 
-  /** Null when no endpoint is ready. */
+  /** Opens a flow for a client. Returns null if no endpoint is ready. */
   #open(key: string, client: DatagramAddress): ClientFlow | "denied" | null {
     const { clock, random, node, permits } = this.#deps;
     const bound = this.#bound.get(key);
@@ -221,17 +223,17 @@ export class DatagramDataplane {
     return flow;
   }
 
-  /** Gives the flow its socket, and sends what has waited for it. */
+  /** Opens the flow's socket and sends the datagrams that were queued meanwhile. */
   async #connect(flow: ClientFlow, bound: Bound): Promise<void> {
     const { datagrams, clock, log, node } = this.#deps;
     const wanted = endpointKey(flow.endpoint);
-    // Every machine of the cluster has a Service's address for its own: answers of another's pods would stay there.
+    // A Service IP is local on every machine, so replies from remote pods would never return. Use the node's IP.
     const { ip, port } = bound.binding;
     const host = node.listenPort(ip, port) === null ? ip : this.#own?.address ?? ip;
     let socket: DatagramSocket;
     try {
       socket = await datagrams.bind({ host, port: 0 }, (datagram, { host, port }) => {
-        // Anybody can send to this socket; only the endpoint may answer.
+        // Any host can send to this socket, so accept only datagrams from the endpoint.
         if (flow.dropped || `${host}:${port}` !== wanted) return;
         flow.questions = null;
         this.#flows.use(flow.key, clock.monotonic());
@@ -255,7 +257,7 @@ export class DatagramDataplane {
     this.#flowCount.set(this.#flows.size);
   }
 
-  /** Runs only while there are flows. */
+  /** Schedules the idle sweep, which repeats only while there are flows. */
   #armSweep(): void {
     if (this.#sweep !== null || this.#stopped) return;
     this.#sweep = this.#deps.timers.schedule(limits.flowIdleMs / 4, () => {

@@ -30,12 +30,12 @@ interface Bound {
 }
 
 /**
- * TCP by userspace: every proxy of the cluster listens on each ClusterIP:port (SO_REUSEPORT: the kernel spreads the
- * connections), picks an endpoint and copies bytes. Where clients are to stay with their endpoint one proxy has the address
- * alone, and another takes over when it dies. A new table concerns new connections; those that are open keep theirs.
+ * The userspace TCP proxy. Every proxy in the cluster listens on each ClusterIP:port with SO_REUSEPORT, picks an
+ * endpoint and copies bytes. With session affinity, one proxy binds the address exclusively and another takes over if
+ * it dies. A new route table affects only new connections.
  */
 export class UserspaceDataplane {
-  /** Maps `ip:port` to the port that is listened on instead. */
+  /** Maps each privileged `ip:port` that could not be bound to the fallback port in use. */
   readonly mapped = new Map<string, number>();
   readonly #own: OwnNode | null;
   readonly #deps: DataplaneDeps;
@@ -43,10 +43,10 @@ export class UserspaceDataplane {
   readonly #bound = new Map<string, Bound>();
   readonly #open = new Set<ByteConnection>();
   readonly #connections: Counter;
-  /** Addresses that could not be had, so that each is told of once. */
+  /** Addresses that failed to bind, so that each failure is logged only once. */
   readonly #refused = new Set<string>();
   readonly #ending = new AbortController();
-  /** Clients that wait to be judged again. */
+  /** The number of denied clients that are waiting for a second policy check. */
   #denied = 0;
   #table: RouteTable = new Map();
   readonly #mutex = new Mutex();
@@ -101,7 +101,7 @@ export class UserspaceDataplane {
     }
     if (retryMs === Infinity || this.#stopped) return;
     this.#retry?.cancel();
-    // Not all at once, should many wait for one that has died.
+    // Add jitter, so that proxies waiting to take over an address do not all retry at once.
     const waitMs = retryMs * (0.75 + 0.5 * this.#deps.random.next());
     this.#retry = this.#deps.timers.schedule(waitMs, () => void this.apply(this.#table));
   }
@@ -173,7 +173,7 @@ export class UserspaceDataplane {
     const all = endpointsFor(route, binding, node.nodeOf(clientIP));
     let open = permitted(all, { route, binding, clientIP }, permits);
     if (open.length > 0 || all.length === 0) return open;
-    // The client may be a pod that has just started, and of which policies have not heard yet.
+    // Wait and check again: the client may be a new pod that the policies do not include yet.
     if (this.#denied >= limits.maxDeniedWaiting) return "denied";
     this.#denied++;
     await timers.sleep(limits.deniedRetryMs, this.#ending.signal).catch(() => {});
@@ -182,7 +182,7 @@ export class UserspaceDataplane {
     return open.length > 0 ? open : "denied";
   }
 
-  /** An endpoint that does not take the connection is passed over for another; nothing has been sent to it. */
+  /** Connects to an endpoint, trying others on failure. Retrying is safe because no data has been sent yet. */
   async #dial(route: Route, endpoints: readonly Endpoint[], clientIP: string): Promise<ByteConnection | null> {
     const { clock, random, timers, streams, sourceFor, log } = this.#deps;
     const tried = new Set<string>();
@@ -217,6 +217,6 @@ function hostOf(address: string): string {
     const parsed = parseAddress(address);
     return parsed.kind === "tcp" ? parsed.host : "";
   } catch {
-    return ""; // The simulator's names.
+    return ""; // The simulator uses names, not IP addresses.
   }
 }

@@ -10,8 +10,8 @@ const { accept, constant, inSet, receiver, sender, value } = nft;
 type Sets = Map<string, nft.SetShape & { readonly keys: ReadonlySet<string> }>;
 
 /**
- * NetworkPolicies in the kernel (ADR 40). Rules follow the policies, elements of sets the pods; without a policy there is no
- * table. One instance knows what it has written. After an error, another begins anew.
+ * Enforces NetworkPolicies with nftables (ADR 40). Policy changes rewrite rules, while pod changes update only set
+ * elements. Without policies there is no table. An instance tracks what it has written, so replace it after an error.
  */
 export class PolicyTable {
   readonly #session: nft.Session;
@@ -63,14 +63,14 @@ function onlyIn(these: Sets = new Map(), those: Sets = new Map()): nft.Element[]
 function setsOf({ rules, groups, namedPorts, known }: Policies, { others }: Machine): Sets {
   const keyOf = (ip: string) => value.address(addressNumber(ip));
   const addresses = (ips: Iterable<string>) => ({ key: [sender], keys: new Set(Array.from(ips, keyOf)) });
-  // One set for all, with the index in the key: the kernel finds a set by going through the names of all.
+  // Put all groups in one set, keyed by index, because the kernel looks up sets by a linear search of their names.
   const numbered = (all: readonly Iterable<string>[]) => ({
     key: [constant(0), sender],
     keys: new Set(all.flatMap((ips, i) => Array.from(ips, (ip) => value.lot(i) + keyOf(ip)))),
   });
   const sets: Sets = new Map([
     ["machines", addresses(others)],
-    // Each twice: rules cannot compare two fields, but can look both up.
+    // Each address is paired with itself: nftables cannot compare two fields, but it can look up the pair.
     ["known", { key: [sender, receiver], keys: new Set(Array.from(known, (ip) => keyOf(ip).repeat(2))) }],
   ]);
   for (const direction of directions) {
@@ -87,20 +87,20 @@ function setsOf({ rules, groups, namedPorts, known }: Policies, { others }: Mach
   return sets.set("named-ports", { key: [constant(0), receiver, nft.port], keys: new Set(named) });
 }
 
-/** A new connection passes over a batch with one lookup, unless a policy of it selects the pod: about 2√n lookups, not n. */
+/** Groups policies into √n batches. One lookup skips a batch that does not select the pod, for about 2√n in total. */
 function batchesOf(policies: readonly Policy[]): Policy[][] {
   const size = Math.ceil(Math.sqrt(policies.length));
   return [...Map.groupBy(policies, (_, i) => Math.floor(i / size)).values()];
 }
 
-/** Each direction has a hook of its own: `accept` ends one, and the packet still meets the other. */
+/** Builds the chains. Each direction has its own base chain, so a packet accepted by one must still pass the other. */
 function chainsOf(policies: Policies, ranges: PodRanges, machine: Machine): Map<string, nft.Chain> {
   const cluster = nft.parseRange(ranges.clusterCidr);
   const chains = new Map<string, nft.Chain>();
   const hook = (name: string, hook: "prerouting" | "input" | "forward", priority: number, rule: nft.Attribute[]) =>
     chains.set(name, { at: { hook, type: "filter", priority }, rules: [rule] });
   const fromPod = nft.byLinks("from", nft.linksOf(cluster));
-  // Before connections are tracked: addresses are all that policies know of pods.
+  // Drop spoofed source addresses before conntrack, since policies identify pods only by address.
   hook("senders", "prerouting", -300, [...fromPod, ...nft.hasForgedSender(), ...nft.drop()]);
   for (const direction of directions) {
     const rules = policies.rules[direction];
@@ -109,7 +109,7 @@ function chainsOf(policies: Policies, ranges: PodRanges, machine: Machine): Map<
     hook(`forward-${direction}`, "forward", -10, nft.jump(direction));
   }
   if (policies.rules.ingress !== null) {
-    // As root, another member's proxy is a process of this machine, so its connections are not forwarded.
+    // When running as root, another member's proxy is a local process, so its connections pass output, not forward.
     const rules = (machine.linkedClusters ?? []).map((cidr) => [
       ...nft.address("from", "in", nft.parseRange(cidr)),
       ...nft.byLinks("to", nft.linksOf(cluster)),
@@ -118,11 +118,11 @@ function chainsOf(policies: Policies, ranges: PodRanges, machine: Machine): Map<
     if (rules.length > 0) chains.set("from-members", { at: { hook: "output", type: "filter", priority: -10 }, rules });
   }
   if (policies.rules.egress !== null) {
-    // The machine's addresses inside the cluster are nodes, which pods always reach, and proxies, which judge by themselves.
+    // Skip the machine's in-cluster addresses: nodes are always reachable, and proxies enforce policies themselves.
     const toOutside = nft.ownCidrs(ranges).flatMap((cidr) => nft.address("to", "outside", nft.parseRange(cidr)));
     const leaving = [...fromPod, ...toOutside, ...nft.jump("egress")];
     hook("to-machine", "input", -10, leaving);
-    // Before the relay's address takes the place of the one that was dialled.
+    // Check egress before the destination is rewritten to the relay's address.
     if (ranges.hasRelay) hook("to-relay", "prerouting", -150, leaving);
   }
   return chains;
@@ -159,7 +159,7 @@ function directionChains(
     rules: [
       [...nft.continuesConnection(), ...accept()],
       [...inSet([sender], "in", "machines"), ...accept()],
-      [...inSet([sender, receiver], "in", "known"), ...accept()], // itself, by a Service
+      [...inSet([sender, receiver], "in", "known"), ...accept()], // hairpin traffic
       ...nodes.map((node) => [...nft.inSpan(pod, "in", podSpanOf(node)), ...unknown, ...nft.drop()]),
       [...inSet([pod], "outside", `isolated-${direction}`), ...accept()],
       ...allowed,

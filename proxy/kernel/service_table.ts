@@ -9,17 +9,16 @@ import type { LocalNode, PodRanges } from "../types.ts";
 
 const { receiver, sender, value } = nft;
 
-/**
- * The clients that a map is looked up for: everybody; pods, by their node; or clients that are no pod of this machine.
- */
+/** The clients that a map applies to: all, local pods (keyed by node), or everything except local pods. */
 type Clients = "all" | "pods" | "others";
 
 /**
- * Services in the kernel (ADR 41). All targets with N endpoints share one map, `address . protocol . port . lot` to
- * `address . port`, and one rule that draws a lot below N. So an endpoint is one element, and rules change only with the first
- * and last target of a size. What no map has goes on to the machine itself, where a proxy listens or it is refused.
+ * Implements Services with nftables (ADR 41). All targets with N endpoints share one map from `address . protocol .
+ * port . lot` to `address . port`, and one rule that picks a random `lot` below N. Each endpoint is thus one element,
+ * and rules change only when a size first appears or is last used. Unmatched packets go to the machine itself, where a
+ * proxy listens or the connection is refused.
  *
- * One instance knows what it has written. After an error, another begins anew.
+ * An instance tracks what it has written, so replace it after an error.
  */
 export class ServiceTable {
   readonly #session: nft.Session;
@@ -42,7 +41,7 @@ export class ServiceTable {
     return nft.hasRules(this.#session, this.#name, "output");
   }
 
-  /** @param changed addresses; the first call writes all */
+  /** Writes the targets at the `changed` addresses. The first call writes all of them. */
   write(claims: Claims, changed: Iterable<string>): void {
     const isFirst = this.#layout === nft.emptyLayout;
     const mapsBefore = this.#maps.size;
@@ -50,10 +49,12 @@ export class ServiceTable {
     const udp = new Map<string, Set<string>>();
     for (const address of isFirst ? claims.addresses() : changed) {
       const target = claims.get(address);
-      if (this.#replace(address, target, difference) && address.endsWith("/UDP")) udp.set(address, answerers(target));
+      if (this.#replace(address, target, difference) && address.endsWith("/UDP")) {
+        udp.set(address, endpointKeysOf(target));
+      }
     }
-    // A target that changes its size is in the new map before it leaves the old one: a packet that is between their two
-    // rules at that moment would miss both.
+    // Make before break: add a resized target to its new map before removing it from the old one. Otherwise a packet
+    // that is between the two rules would miss both.
     const making = [
       ...nft.changeElements(this.#name, "delete", difference.replaced),
       ...nft.changeElements(this.#name, "add", difference.added),
@@ -69,7 +70,7 @@ export class ServiceTable {
     nft.forgetUdpFlows(this.#session, (flow) => udp.get(`${flow.dialled}/UDP`)?.has(flow.answeredBy) === false);
   }
 
-  /** @returns whether the address leads elsewhere now, or nowhere */
+  /** Records the element changes for one address. @returns whether its endpoints changed or it has none */
   #replace(address: string, target: Target | undefined, { added, replaced, gone }: Difference): boolean {
     const before = added.length + gone.length;
     const old = new Map(this.#written.get(address)?.map((each) => [each.key + each.set, each]));
@@ -91,7 +92,7 @@ export class ServiceTable {
     return next.length === 0 || added.length + gone.length > before;
   }
 
-  /** Counts them as uses of their maps. */
+  /** Builds a target's map elements and adds them to their maps' usage counts. */
   #elementsOf({ ip, protocol, port, endpoints, byNode }: Target): nft.Element[] {
     const dialled = value.address(addressNumber(ip)) + value.protocol(nft.protocolNumbers[protocol]) + value.port(port);
     const lots = (clients: Clients, prefix: string, among: readonly Endpoint[]) => {
@@ -126,18 +127,18 @@ interface MapUse {
 
 type Difference = Record<"added" | "replaced" | "gone", nft.Element[]>;
 
-function answerers(target: Target | undefined): Set<string> {
+function endpointKeysOf(target: Target | undefined): Set<string> {
   return new Set([target?.endpoints ?? [], ...target?.byNode?.values() ?? []].flat().map(endpointKey));
 }
 
-/** Each address that a pod of this machine can have, twice: rules cannot compare two fields, but can look both up. */
+/** Pairs each possible local pod address with itself: nftables cannot compare two fields, but can look up the pair. */
 function podElements(nodes: readonly LocalNode[]): nft.Element[] {
   return nodes.map(podSpanOf).flatMap(({ first, last }) =>
     Array.from({ length: last - first + 1 }, (_, i) => ({ set: "pods", key: value.address(first + i).repeat(2) }))
   );
 }
 
-/** Before the cluster's shared table, which is at -100. */
+/** Runs before the cluster's shared table, whose priority is -100. */
 const priority = -110;
 
 function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Layout {
@@ -153,7 +154,7 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
   const own = nft.ownCidrs(ranges);
   const toCluster = own.map((cidr) => [...nft.address("to", "in", nft.parseRange(cidr)), ...nft.jump("pick")]);
   const toOutside = nft.address("to", "outside", cluster);
-  /** A rule for each range of the cluster, for connections that were redirected from there. */
+  /** Builds one rule per cluster range, matching DNATed connections whose original destination is in that range. */
   const ifOurs = (...rest: nft.Attribute[]) =>
     own.map((cidr) => [...nft.wasRedirected(), ...nft.inSpan(nft.dialled, "in", spanOf(cidr) ?? nowhere), ...rest]);
   const chains = new Map<string, nft.Chain>([
@@ -163,7 +164,7 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
       rules: [...toCluster, [...toOutside, ...nft.byLinks("from", links), ...nft.jump("pick")]],
     }],
     ["output", { at: { hook: "output", type: "nat", priority }, rules: toCluster }],
-    // The shared table keeps strangers from pods. This keeps them from endpoints that are none.
+    // The shared table blocks outside clients from pods. This chain blocks them from endpoints that are not pods.
     ["forward", {
       at: { hook: "forward", type: "filter", priority: 0 },
       rules: ifOurs(
@@ -173,7 +174,7 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
         ...nft.drop(),
       ),
     }],
-    // Clients keep their address, unless answers to it would not come back this way.
+    // Preserve the client's address, and masquerade only where replies would otherwise bypass this machine.
     ["postrouting", {
       at: { hook: "postrouting", type: "nat", priority: 90 },
       rules: [

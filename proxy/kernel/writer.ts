@@ -11,15 +11,16 @@ import { PolicyTable } from "./policy_table.ts";
 import { ServiceTable } from "./service_table.ts";
 
 export type WriterDeps = Pick<Platform, "clock" | "timers" | "log" | "metrics"> & {
-  /** Closed with the writer. An error: why there is none. */
+  /** The netfilter socket, which the writer closes when it stops, or the error from opening it. */
   readonly socket: NetfilterSocket | Error;
-  /** Reports a problem to the user; "" says that everything works again. */
+  /** Reports a problem to the user. An empty string clears it. */
   readonly report: (problem: string) => void;
 };
 
 /**
- * The workers of a machine share its kernel, so one of their proxies writes the tables for all: the one whose socket has the
- * cluster's number. The others keep what they would write, and one takes over when it dies. The tables stay in force meanwhile.
+ * Writes the nftables tables. A machine's workers share one kernel, so a single proxy is elected to write: the one that
+ * binds its netlink socket to the cluster's ID. The others track the desired state and take over if it dies. The tables
+ * stay in effect meanwhile.
  */
 export class KernelWriter {
   readonly #ranges: PodRanges;
@@ -28,8 +29,8 @@ export class KernelWriter {
   readonly #writes: Gauge;
   readonly #claims = new Claims();
   readonly #changed = new Set<string>();
-  readonly #services: Kept<ServiceTable> = { lack: "Services are not served", ...unwritten };
-  readonly #policies: Kept<PolicyTable> = { lack: "NetworkPolicies are not enforced", ...unwritten };
+  readonly #services: TableState<ServiceTable> = { lack: "Services are not served", ...unwritten };
+  readonly #policies: TableState<PolicyTable> = { lack: "NetworkPolicies are not enforced", ...unwritten };
   #wanted: { readonly machine: Machine; readonly policies: Policies | null } | null = null;
   #isElected = false;
   #timer: Timer | null = null;
@@ -45,7 +46,7 @@ export class KernelWriter {
     this.#writes.set(0);
   }
 
-  /** In force after the next {@linkcode write}. */
+  /** Sets a Service's targets, which take effect at the next {@linkcode write}. */
   setTargets(service: string, targets: readonly Target[]): void {
     for (const address of this.#claims.set(service, targets)) this.#changed.add(address);
   }
@@ -80,54 +81,56 @@ export class KernelWriter {
 
   #elect(): boolean {
     const { socket } = this.#deps;
-    if (socket instanceof Error) return true; // so that it says what is lacking
-    // The kernel gives sockets their process's id, which is far below the number of any range.
+    if (socket instanceof Error) return true; // so that the write reports the error
+    // The range's first address is the ID. It cannot clash with automatic socket IDs, which are small process IDs.
     this.#isElected ||= socket.claim(spanOf(this.#ranges.clusterCidr)?.first ?? 0);
     this.#writes.set(Number(this.#isElected));
     return this.#isElected;
   }
 
-  /** A firewall that is loaded anew takes foreign tables away, and nobody tells. */
+  /** Rewrites tables that have vanished. Reloading a firewall can flush them without any notification. */
   #check(): void {
     this.#timer = null;
-    for (const kept of [this.#policies, this.#services]) {
-      if (kept.table === null) continue;
-      this.#try(kept, true, () => {
-        if (kept.table?.isIntact() === false) kept.table = null;
+    for (const state of [this.#policies, this.#services]) {
+      if (state.table === null) continue;
+      this.#try(state, true, () => {
+        if (state.table?.isIntact() === false) state.table = null;
       });
     }
     if (this.#wanted !== null) this.write(this.#wanted.machine, this.#wanted.policies);
   }
 
-  /** @param isNeeded a kernel without nftables is no problem for a cluster that asks nothing of it */
-  #try(kept: Kept<unknown>, isNeeded: boolean, act: (socket: NetfilterSocket) => void): void {
+  /**
+   * Runs `act` and reports failures. @param isNeeded false suppresses the report, if the cluster needs no such table
+   */
+  #try(state: TableState<unknown>, isNeeded: boolean, act: (socket: NetfilterSocket) => void): void {
     const { clock, log, socket, report } = this.#deps;
-    if (clock.monotonic() < kept.retryAt) return;
-    const wasWritten = kept.table !== null;
+    if (clock.monotonic() < state.retryAt) return;
+    const wasWritten = state.table !== null;
     let problem = "";
     try {
       if (socket instanceof Error) throw socket;
       act(socket);
     } catch (error) {
-      kept.table = null;
+      state.table = null;
       if (wasWritten) {
         log.warn("failed to update an nftables table: rewriting it", { error: String(error) });
-        return this.#try(kept, isNeeded, act);
+        return this.#try(state, isNeeded, act);
       }
-      kept.retryAt = clock.monotonic() + limits.kernelRetryMs;
-      if (isNeeded) problem = `${kept.lack}: ${errorMessage(error)}`;
+      state.retryAt = clock.monotonic() + limits.kernelRetryMs;
+      if (isNeeded) problem = `${state.lack}: ${errorMessage(error)}`;
     }
-    if (problem === kept.problem) return;
-    kept.problem = problem;
+    if (problem === state.problem) return;
+    state.problem = problem;
     if (problem !== "") log.error(problem);
     report(this.#services.problem || this.#policies.problem);
   }
 }
 
-interface Kept<Table> {
+interface TableState<Table> {
   /** Describes the consequence of failing to write the table. */
   readonly lack: string;
-  /** Null: to be written anew. */
+  /** Null if the table must be rewritten from scratch. */
   table: Table | null;
   problem: string;
   retryAt: number;

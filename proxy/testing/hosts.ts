@@ -8,13 +8,16 @@ const symbols = {
 } as const;
 
 export interface Answer {
-  /** The address of who answered; or "refused", "closed", "silent". */
+  /** The responding server's address, or "refused", "closed" or "silent". */
   readonly by: string;
-  /** The client's address as that one saw it. */
+  /** The client's address as the server saw it. */
   readonly saw?: string;
 }
 
-/** A pod, or the machine. A socket stays in the network that it was made in, so one process can be all of them. */
+/**
+ * A test pod, or the machine. Sockets stay in the network namespace they were created in, so one process can act as
+ * all.
+ */
 export class Host {
   readonly ip: string;
   readonly node: string;
@@ -30,7 +33,7 @@ export class Host {
     this.pid = pid;
   }
 
-  /** Sockets that `make` opens before it first waits are this host's. */
+  /** Runs `make` in this host's network namespace. This covers only sockets opened before its first await. */
   within<T>(make: () => T): T {
     if (this.pid === null) return make();
     const c = (this.#libc ??= Deno.dlopen("libc.so.6", symbols)).symbols;
@@ -45,7 +48,7 @@ export class Host {
     }
   }
 
-  /** Tells TCP and UDP clients its own address and theirs. */
+  /** Starts TCP and UDP servers that reply with their own address and the client's. */
   serve(port: number): void {
     const says = (to: Deno.Addr) => utf8(`${this.ip} ${"hostname" in to ? to.hostname : ""}`);
     const tcp = this.within(() => Deno.listen({ hostname: this.ip, port }));
@@ -64,12 +67,12 @@ export class Host {
     this.#libc = null;
   }
 
-  /** Not port 0: one that came again would continue a flow that earlier policies let through. */
+  /** Opens a socket on a fresh port. A reused ephemeral port could match a flow that earlier policies allowed. */
   udpSocket(hostname = "0.0.0.0", port = 10_000 + this.#sockets++ % 20_000): Deno.DatagramConn {
     return this.within(() => Deno.listenDatagram({ transport: "udp", hostname, port }));
   }
 
-  /** @param signal ends the waiting */
+  /** Sends one request and reports which server responded. @param signal aborts the wait */
   async ask(hostname: string, port = 80, protocol = "TCP", signal = AbortSignal.timeout(5_000)): Promise<Answer> {
     using open = new DisposableStack();
     signal.addEventListener("abort", () => open.dispose());

@@ -5,12 +5,12 @@ import { errorFromBody } from "../../api/status.ts";
 import { createRestClient } from "../../client/mod.ts";
 import type { RestClient, WatchChange, WatchOptions } from "../../client/types.ts";
 
-/** As much of an API as informers need, without a wire. Objects are taken as they are: nothing is defaulted or selected. */
+/** An in-memory API with just enough for informers. It applies no defaults and no selectors. */
 export class Objects {
   readonly #log: { readonly info: ResourceInfo; readonly type: "MODIFIED" | "DELETED"; readonly object: KubeObject }[] =
     [];
   readonly #current = new Map<ResourceInfo, Map<string, KubeObject>>();
-  /** Lists of these are refused. */
+  /** Listing these resources fails with 403. */
   readonly forbidden: Set<ResourceInfo> = new Set();
   #grown = Promise.withResolvers<void>();
 
@@ -24,7 +24,7 @@ export class Objects {
         throw errorFromBody(403, { kind: "Status", code: 403, reason: "Forbidden", message: "forbidden" });
       }
       return {
-        items: [...this.#current.get(info)?.values() ?? []] as T[], // what was put under this resource
+        items: [...this.#current.get(info)?.values() ?? []] as T[], // the objects stored under `info` have type T
         metadata: { resourceVersion: String(this.#log.length) },
       };
     },
@@ -63,18 +63,18 @@ export class Objects {
         continue;
       }
       at++;
-      if (entry.info === info) yield { type: entry.type, object: entry.object as T }; // as above
+      if (entry.info === info) yield { type: entry.type, object: entry.object as T }; // the cast is safe, as in `list`
     }
   }
 }
 
-/** Port 80, by TCP and UDP. */
+/** Builds a Service with TCP and UDP port 80. */
 export function serviceAt(clusterIP: string, spec: ServiceSpec = {}, nodePort = 0): Service {
   const ports = ["TCP", "UDP"].map((protocol) => ({ name: protocol, protocol, port: 80, nodePort }));
   return { metadata: { name: clusterIP, namespace: "default" }, spec: { clusterIP, ports, ...spec } };
 }
 
-/** For {@linkcode serviceAt}, to port 8080. */
+/** Builds the EndpointSlice for {@linkcode serviceAt}, with target port 8080. */
 export function sliceAt(clusterIP: string, endpoints: Endpoint[]): EndpointSlice {
   return {
     metadata: { name: clusterIP, namespace: "default", labels: { "kubernetes.io/service-name": clusterIP } },

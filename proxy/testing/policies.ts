@@ -5,7 +5,7 @@ import { prng } from "../../base/prng.ts";
 import type { PolicyObjects } from "../core/policies.ts";
 import type { Connection } from "../types.ts";
 
-/** The API's own words, object by object. It shares nothing with `compilePolicies`, and is what that and the kernel are held to. */
+/** Evaluates NetworkPolicies naively. It is the independent test oracle for `compilePolicies` and the kernel rules. */
 export function evaluate(
   { policies, pods, namespaces }: PolicyObjects,
   { from, to, protocol, port }: Connection,
@@ -54,7 +54,7 @@ function isIn(cidr: string, ip: string): boolean {
   return list.check(ip);
 }
 
-/** Pods at these addresses in three namespaces, with random labels, names of ports and policies. */
+/** Generates pods at these addresses in three namespaces, with random labels, named ports and policies. */
 export function randomObjects(seed: number, addresses: readonly string[]): PolicyObjects {
   const random = prng(seed);
   const one = <T>(first: T, ...more: T[]): T => more[random.int(more.length + 1)] ?? first;
@@ -104,7 +104,7 @@ export function randomObjects(seed: number, addresses: readonly string[]): Polic
   };
 }
 
-/** Every way between two of them that {@linkcode randomObjects} can tell apart. */
+/** Lists every connection between two addresses, for each protocol and port that {@linkcode randomObjects} uses. */
 export function connectionsAmong(addresses: readonly string[]): Connection[] {
   const ways = (["TCP", "UDP"] as const).flatMap((protocol) => [8080, 8081].map((port) => ({ protocol, port })));
   return addresses.flatMap((from) => addresses.flatMap((to) => ways.map((way) => ({ from, to, ...way }))));

@@ -15,7 +15,7 @@ export type Plane = Kernel["mode"] | "loopback";
 
 const platform = createDenoPlatform({ component: "test", logLevel: "error" });
 
-/** Two workers' real pod networks and real proxies, without a control plane. For a network namespace of one's own. */
+/** A test fixture with two workers' real pod networks and proxies, but no control plane. Needs its own netns. */
 export class World {
   readonly objects: Objects = new Objects();
   readonly machine: Host = new Host("127.0.0.1", "", null);
@@ -34,14 +34,14 @@ export class World {
   private constructor(plane: Plane, slice: number) {
     this.plane = plane;
     this.#slice = slice;
-    // More Services than a cluster's own /20 holds, for benchmarks.
+    // The Service range is larger than a real cluster's /20, for benchmarks.
     const [clusterCidr, serviceCidr, balancerCidr] = [this.at("0.0/16"), this.at("192.0/18"), this.at("0.0/24")];
     this.ranges = { clusterCidr, serviceCidr, balancerCidr, hasRelay: false };
     this.nodes = [1, 2].map((n) => ({ name: `n${n}`, address: this.at(`${n}.1`), podCidr: this.at(`${n}.0/24`) }));
     this.#ends.defer(() => Deno.remove(this.#directory, { recursive: true }));
   }
 
-  /** @param slice another one for each world of a namespace: the kernel remembers connections */
+  /** @param slice the second address octet; must be unique per network namespace, since conntrack entries persist */
   static async make(plane: Plane, slice: number): Promise<World> {
     const world = new World(plane, slice);
     if (plane === "loopback") return world;
@@ -52,12 +52,12 @@ export class World {
     return world;
   }
 
-  /** The cluster's address that ends so: `1.7`. */
+  /** Returns the cluster address with the given last two octets, such as `1.7`. */
   at(end: string): string {
     return `${this.plane === "loopback" ? 127 : 10}.${this.#slice}.${end}`;
   }
 
-  /** It answers at 8080. */
+  /** Adds a pod that serves on port 8080. */
   async addPod(worker: number, number: number): Promise<Host> {
     const ip = this.at(`${worker}.${number}`);
     const pod = new Host(ip, `n${worker}`, this.plane === "loopback" ? null : await this.#runSandbox(worker, ip));
@@ -119,7 +119,7 @@ export function endpointOf({ ip, node }: Host, more: Partial<Endpoint> = {}): En
   return { addresses: [ip], nodeName: node, ...more };
 }
 
-/** Looks until it sees what is expected; the time only bounds that. */
+/** Polls `look` until it returns `expected`, and fails after 15 seconds. */
 export async function becomes<T>(look: () => Promise<T> | T, expected: T): Promise<void> {
   const deadline = performance.now() + 15_000;
   for (;;) {

@@ -14,9 +14,9 @@ export interface BinderDeps {
   readonly timers: Timers;
   readonly log: Log;
   readonly stop: AbortSignal;
-  /** Returns a pending write to the pod that has to arrive before the binding. */
+  /** Returns the pod's pending status write, if any, which must complete before the bind. */
   readonly settle: (uid: string) => Promise<unknown> | undefined;
-  /** `size` has become less. */
+  /** Called when `size` decreases. */
   readonly onSlotFree: () => void;
 }
 
@@ -24,16 +24,16 @@ export interface BindOrder {
   readonly pod: PodInfo;
   readonly node: string;
   readonly plugins: readonly BindPlugin[];
-  /** Whether the decision still holds, after a wait. */
+  /** Returns whether the scheduling decision is still valid. Checked after each wait. */
   readonly stands: () => boolean;
 }
 
 const beforeBind = [["permit", "Permit"], ["preBind", "PreBind"]] as const;
 
-/** Between two reads of a pod whose bind got no response. */
+/** The backoff for re-reading a pod whose bind got no response. */
 const lookupBackoff = { initialMs: 50, maxMs: 2_000 };
 
-/** Runs binds beside the scheduling loop. The caller keeps `size` within `limits.maxConcurrentBinds`. */
+/** Runs binds concurrently with the scheduling loop. The caller keeps `size` within `limits.maxConcurrentBinds`. */
 export class Binder {
   readonly #deps: BinderDeps;
   readonly #running = new Set<Promise<void>>();
@@ -44,12 +44,12 @@ export class Binder {
     this.#deps = deps;
   }
 
-  /** Without those that only wait. */
+  /** The number of running binds, excluding those that are waiting in `until`. */
   get size(): number {
     return this.#running.size - this.#waits.size;
   }
 
-  /** @param done called once, with null when the pod has the node for certain; else the `cause` is what the plugin threw */
+  /** Starts a bind. @param done called once: with null on success, or an error whose `cause` is the plugin's */
   start(order: BindOrder, done: (error: Error | null) => void): void {
     const run = this.#bind(order).then((error) => {
       this.#running.delete(run);
@@ -75,7 +75,7 @@ export class Binder {
           await work;
           requireStanding(order);
         } catch (cause) {
-          // The pod has not been touched: its resources are free again.
+          // No bind was sent, so the pod's resources can be released.
           return failure(title, plugin.name, cause);
         }
       }
@@ -99,7 +99,7 @@ export class Binder {
       return null;
     } catch (cause) {
       const error = failure("Bind", name, cause);
-      return isDecided(cause) ? error : await this.#look(pod, node, error);
+      return isDefiniteFailure(cause) ? error : await this.#confirmBind(pod, node, error);
     }
   }
 
@@ -120,7 +120,7 @@ export class Binder {
     }
   }
 
-  /** Shows autoscalers and the next leader where a pod that waits will go (KEP-5278). The binding clears it. */
+  /** Sets `nominatedNodeName` on a waiting pod, for autoscalers and the next leader (KEP-5278). The bind clears it. */
   #nominate(order: BindOrder): Promise<unknown> {
     const { pod: { name, namespace, uid }, node } = order;
     const body = { metadata: { uid }, status: { nominatedNodeName: node } };
@@ -136,10 +136,10 @@ export class Binder {
   }
 
   /**
-   * Whether a bind without an answer was carried out. Until that is known the pod keeps its place in the snapshot, since
-   * others must not be given resources that it may hold; and its bind slot, since nobody answers anyway.
+   * Reads the pod to find out whether a bind without a response succeeded. Meanwhile the pod stays assumed, since it
+   * may hold the resources, and keeps its bind slot, since the apiserver is not responding anyway.
    */
-  async #look(info: PodInfo, nodeName: string, failure: Error): Promise<Error | null> {
+  async #confirmBind(info: PodInfo, nodeName: string, failure: Error): Promise<Error | null> {
     for (let retries = 0; !this.#deps.stop.aborted; retries++) {
       try {
         const pod = await this.#deps.client.get<Pod>(pods, info.name, info.namespace);
@@ -154,8 +154,8 @@ export class Binder {
   }
 }
 
-/** A clear no. A timeout (504) or an error behind the server (500) may hide a write that happened. */
-function isDecided(error: unknown): boolean {
+/** Returns whether the bind certainly failed. After a 500 or 504, the write may have succeeded. */
+function isDefiniteFailure(error: unknown): boolean {
   return wasNotSent(error) || error instanceof ApiError && error.code !== 504 && error.code !== 500;
 }
 

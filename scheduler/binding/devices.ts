@@ -13,11 +13,11 @@ export interface DeviceBinderDeps {
   readonly client: RestClient;
   readonly clock: Clock;
   readonly devices: DeviceSources;
-  /** Resolves when `devices` shows all that has been written. */
+  /** Resolves when the `devices` caches reflect all earlier writes. */
   readonly caughtUp: () => Promise<void>;
 }
 
-/** Writes into a pod's claims which devices they have and that the pod uses them, and waits until the devices are ready. */
+/** Returns a plugin that writes the allocation and reservation to a pod's claims, then waits for the devices. */
 export function deviceBinder(deps: DeviceBinderDeps): BindPlugin {
   async function bind(binding: Binding): Promise<void> {
     const claims = claimsOf(binding.pod.pod, deps.devices);
@@ -31,7 +31,7 @@ export function deviceBinder(deps: DeviceBinderDeps): BindPlugin {
       await binding.until(() => claims.every(isSeenReady), limits.deviceBindMs);
     } catch (error) {
       await Promise.allSettled(claims.map((claim) => unreserveClaim(claim, binding.pod.uid, deps.client)));
-      // The devices stay promised until it is known which writes went through.
+      // Keep the devices reserved until the caches show which writes succeeded.
       await deps.caughtUp();
       throw error;
     }
@@ -64,7 +64,7 @@ function reserve(known: Claim, binding: Binding, { client, clock, devices }: Dev
   });
 }
 
-/** Takes the pod off the claim, which loses its devices if no other pod uses it. A pod that has a node keeps them. */
+/** Removes an unbound pod from a claim's `reservedFor`, and deallocates the claim if no other pod uses it. */
 export function unreserveClaim(known: Claim, podUid: string, client: RestClient): Promise<void> {
   return change(known, client, async (claim) => {
     const { reservedFor: all = [] } = claim.status ?? {};
@@ -97,11 +97,11 @@ function isReserved({ status }: Claim, { pod }: Binding): boolean {
   return status?.reservedFor?.some(({ uid }) => uid === pod.uid) ?? false;
 }
 
-/** @throws when a device says that it never will be @see KEP-5007 */
+/** Returns whether all binding conditions are met. @throws if a failure condition is set @see KEP-5007 */
 function isReady({ metadata, status }: Claim): boolean {
   return (status?.allocation?.devices?.results ?? []).map((result) => {
-    const said = status?.devices?.find((each) => deviceId(each) === deviceId(result))?.conditions ?? [];
-    const holds = (type: string) => said.some((each) => each.type === type && each.status === "True");
+    const conditions = status?.devices?.find((each) => deviceId(each) === deviceId(result))?.conditions ?? [];
+    const holds = (type: string) => conditions.some((each) => each.type === type && each.status === "True");
     const failure = result.bindingFailureConditions?.find(holds);
     if (failure !== undefined) throw new Error(`claim ${metadata?.name} binding failed: ${failure}`);
     return result.bindingConditions?.every(holds) ?? true;

@@ -8,8 +8,8 @@ import * as limits from "../limits.ts";
 import type { Binding, BindPlugin } from "./plugin.ts";
 
 /**
- * Reserves the free volumes that were chosen, tells provisioners where to make the others, and waits until all of the
- * pod's claims are bound.
+ * Returns a plugin that pre-binds the chosen volumes, sets the selected node on claims that need provisioning, and
+ * waits until all of the pod's claims are bound.
  */
 export function volumeBinder(client: RestClient, { claims, volumes, promised }: VolumeSources): BindPlugin {
   async function reserve(volume: Readonly<PersistentVolume>, { claim }: UnboundClaim): Promise<void> {
@@ -44,10 +44,10 @@ export function volumeBinder(client: RestClient, { claims, volumes, promised }: 
     const isBound = () => claims.get(key)?.status?.phase === "Bound";
     const isMarked = () => claims.get(key)?.metadata?.annotations?.[bindingMarks.selectedNode] === node;
     await until(() => isBound() || isMarked(), limits.volumeBindMs);
-    // A provisioner takes the mark away to ask for another node.
+    // A provisioner removes the selected-node annotation to request a different node.
     await until(() => isBound() || !isMarked(), limits.volumeBindMs);
     if (!isBound()) throw new Error(`binding volumes: provisioning failed for PVC "${name}"`);
-    // A copy may have been made where its source lies.
+    // Check the volume's node affinity, since a clone may have been created on its source's node.
     const made = () => volumes.get(claims.get(key)?.spec?.volumeName ?? "");
     await until(() => made() !== undefined, limits.volumeBindMs);
     const volume = made();

@@ -22,14 +22,14 @@ export type Decision =
   );
 
 export interface CycleOptions {
-  /** How many nodes to name in the decision. */
+  /** The maximum number of nodes to list in the decision. */
   readonly explain: number;
 }
 
 /**
- * Decides where `pod` runs: filter all nodes, score the feasible ones, choose among the best by `random`. Upstream too
- * chooses evenly among the best; where it samples them one by one, this draws once. Every node is looked at, unlike
- * upstream, which by default stops at a share of a large cluster.
+ * Picks a node for `pod`: filters all nodes, scores the feasible ones, and breaks ties uniformly with one random draw
+ * (upstream uses reservoir sampling). Unlike upstream, which by default checks only a percentage of a large cluster, it
+ * evaluates every node.
  */
 export function decide(
   snapshot: Snapshot,
@@ -44,7 +44,7 @@ export function decide(
   const { evaluator, random } = deps;
   snapshot.sort();
   snapshot.topologyCounts.trim();
-  // It goes to its nominated node, although another node may be better by now.
+  // Use the nominated node if the pod fits there, even if another node would score higher.
   const nominated = snapshot.node(snapshot.nominations.of(pod.uid)?.node ?? "");
   if (nominated !== undefined && new FilterRunner(evaluator.profile, snapshot, pod).code(nominated) === 0) {
     const nodes = [{ node: nominated.name, total: 0, scores: {} }];

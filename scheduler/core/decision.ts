@@ -7,9 +7,9 @@ export type NodeVerdict =
   | { readonly node: string; readonly total: number; readonly scores: Readonly<Record<string, number>> }
   | { readonly node: string; readonly reasons: readonly string[] };
 
-/** The decision on a pod and its reasons. It is enough to decide again from the same snapshot. */
+/** A scheduling decision and its reasons, with enough data to reproduce it from the same snapshot. */
 export interface DecisionRecord {
-  /** Counts the scheduler's cycles from 1. */
+  /** The scheduling cycle's number, starting at 1. */
   readonly cycle: number;
   readonly pod: string;
   readonly uid: string;
@@ -17,20 +17,20 @@ export interface DecisionRecord {
   readonly at: number;
   readonly attempt: number;
   readonly snapshotVersion: number;
-  /** The scheduler's seed, and which of the best nodes its generator chose. */
+  /** The scheduler's seed. `tie` is the index that it chose among the best-scoring nodes. */
   readonly seed: number;
   readonly tie: number | null;
   readonly ties: number;
   readonly evaluated: number;
   readonly feasible: number;
-  /** Null: none fitted. */
+  /** The chosen node, or null if none fit. */
   readonly node: string | null;
   readonly message: string;
-  /** The best nodes of a success, best first, the chosen one first of all; of a failure, nodes in order of name. */
+  /** On success, the chosen node and then the next best. On failure, rejected nodes sorted by name. */
   readonly nodes: readonly NodeVerdict[];
 }
 
-/** The best nodes with their scores by plugin, the chosen one first. @param count at most so many */
+/** Returns up to `count` of the best nodes with their per-plugin scores, the chosen one first. */
 export function bestNodes(
   snapshot: Snapshot,
   evaluation: Evaluation,
@@ -62,13 +62,13 @@ export function bestNodes(
   return verdicts;
 }
 
-/** Why the first nodes were rejected, for a pod that fits nowhere in a sorted snapshot. @param count at most so many */
+/** Returns the rejection reasons of the first `count` nodes in a sorted snapshot, for an unschedulable pod. */
 export function rejectedNodes(filterRunner: FilterRunner, evaluation: Evaluation, count: number): NodeVerdict[] {
   const first = filterRunner.snapshot.nodes.slice(0, count);
   return first.map((node) => ({ node: node.name, reasons: filterRunner.texts(evaluation.reason(node.index), node) }));
 }
 
-/** The last decisions, in a ring. */
+/** A ring buffer of recent decisions. */
 export class DecisionLog {
   readonly #ring: DecisionRecord[] = [];
   readonly #size: number;

@@ -7,21 +7,21 @@ import { outsideCode } from "./profile.ts";
 
 /** Why a pod fits nowhere. */
 export interface Diagnosis {
-  /** Kubernetes's sentence, for the Event and the condition. */
+  /** Upstream's message, used in the Event and the pod condition. */
   readonly message: string;
-  /** The plugins that rejected it, sorted: whose queueing hints decide when to try again. */
+  /** The plugins that rejected the pod, sorted. Their queueing hints decide when it is retried. */
   readonly plugins: readonly string[];
 }
 
 export const noNodesMessage = "no nodes available to schedule pods";
 
-/** With `N reason` joined by commas in upstream's order: the texts sorted as strings, number first. */
+/** Formats the `0/N nodes are available` message. Like upstream, it sorts the `count reason` entries as strings. */
 export function noneAvailable(total: number, counts: ReadonlyMap<string, number>): string {
   return `0/${total} nodes are available: ${[...counts].map(([text, count]) => `${count} ${text}`).sort().join(", ")}.`;
 }
 
 /**
- * Words for a pod that no node can take. @param evaluation with `feasible` 0
+ * Explains why a pod fits on no node. @param evaluation with `feasible` 0
  * @see k8s.io/kubernetes pkg/scheduler/framework/types.go, FitError
  */
 export function diagnose(filterRunner: FilterRunner, evaluation: Evaluation): Diagnosis {
@@ -31,7 +31,7 @@ export function diagnose(filterRunner: FilterRunner, evaluation: Evaluation): Di
   }
   const counts = new Map<string, number>();
   const plugins = new Set<string>();
-  // Where a code has the same words on every node, the first node is asked for all.
+  // If a code has the same message on every node, get the message from the first node only.
   const groups = new Map<number, { readonly isPrecise: boolean; readonly asked: NodeInfo[]; size: number }>();
   for (let index = 0; index < nodes.length; index++) {
     const code = evaluation.reason(index);

@@ -7,18 +7,18 @@ export interface Evaluation {
   readonly feasible: number;
   /** The best total score; -1 when no node is feasible. */
   readonly best: number;
-  /** How many nodes have it. */
+  /** The number of nodes with the best score. */
   readonly ties: number;
-  /** The weighted scores of a feasible node, by the plugins that had something to say. */
+  /** Returns a feasible node's weighted scores by plugin, omitting plugins that do not apply. */
   scoresOf(node: NodeInfo): Readonly<Record<string, number>>;
-  /** Index of the `tie`-th of the nodes that have the best score, in order of index. */
+  /** Returns the index of the `tie`-th node among those with the best score. */
   pick(tie: number): number;
   /** A status code, which a `FilterRunner` turns into messages. */
   reason(index: number): number;
   /** Total score; -1 when not feasible. */
   score(index: number): number;
-  /** Index of the first node from `from` on whose score is above `bar`; at least the number of nodes if there is none. */
+  /** Returns the first index from `from` whose score exceeds `bar`, or at least the node count if there is none. */
   firstAbove(from: number, bar: number): number;
-  /** Whether removing pods from a rejected node could help. Null: its filter must be asked, which is slower. */
+  /** Returns whether preemption could help on a rejected node, or null if only the slower filter can tell. */
   isPreemptible(index: number): boolean | null;
 }

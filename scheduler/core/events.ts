@@ -1,7 +1,7 @@
 import type { Node } from "../../api/gen/types.ts";
 import type { PodInfo } from "./node_info.ts";
 
-/** Something happened in the cluster that may help a pod that did not fit. Names as upstream's, for the metrics. */
+/** A cluster change that may make an unschedulable pod fit. The names match upstream's, for metrics. */
 export type ClusterEvent =
   | { readonly kind: "NodeAdd"; readonly node: Readonly<Node> }
   | { readonly kind: "NodeUpdate"; readonly old: Readonly<Node>; readonly node: Readonly<Node> }
@@ -9,14 +9,14 @@ export type ClusterEvent =
   /** A namespace's labels have changed. */
   | { readonly kind: "NamespaceUpdate" }
   | { readonly kind: "AssignedPodAdd"; readonly pod: PodInfo }
-  /** Or the resources reserved by its nomination are free again. */
+  /** Also sent when a pod's nomination is cleared, which frees the resources reserved for it. */
   | { readonly kind: "AssignedPodDelete"; readonly pod: PodInfo }
   | { readonly kind: "AssignedPodUpdate"; readonly old: PodInfo; readonly pod: PodInfo }
-  /** A claim, a volume or a class of storage. */
+  /** A PVC, PersistentVolume or StorageClass has changed. */
   | { readonly kind: "StorageChange" }
-  /** Devices are offered or free again, or a claim or class has changed. */
+  /** Devices were added or freed, or a ResourceClaim or DeviceClass has changed. */
   | { readonly kind: "DeviceChange" }
-  /** A user's plugin is another one. */
+  /** A user-defined plugin has changed. */
   | { readonly kind: "PluginChange" }
   /** The waiting pod itself changed. */
   | { readonly kind: "PodUpdate"; readonly old: PodInfo; readonly pod: PodInfo };

@@ -4,20 +4,20 @@ import type { Profile } from "./profile.ts";
 import { referenceEvaluator } from "./reference.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** How a pod stands to every node, now. */
+/** The current filter and score results of a pod on every node. */
 export interface Explanation {
-  /** The best first. Scores are weighted. */
+  /** The feasible nodes, best first, with weighted scores. */
   readonly fitting: readonly {
     readonly node: string;
     readonly total: number;
     readonly scores: Readonly<Record<string, number>>;
   }[];
-  /** Nodes with the same objections together, those with the fewest first: the nearest ways to make the pod fit. */
+  /** The rejected nodes, grouped by identical failures. Groups with the fewest failures come first. */
   readonly refusing: readonly { readonly nodes: readonly string[]; readonly objections: readonly FilterFailure[] }[];
   readonly weights: Readonly<Record<string, number>>;
 }
 
-/** Explains a pod's placement. A pod that has a node is evaluated as if it came once more, and were not there. */
+/** Explains a pod's placement. A bound pod is evaluated as if it were removed from its node and scheduled again. */
 export function explain(profile: Profile, snapshot: Snapshot, info: PodInfo): Explanation {
   const pod = {
     ...profile.complete(info, snapshot),

@@ -10,8 +10,8 @@ export interface FilterFailure {
 }
 
 /**
- * Runs a profile's filter plug-ins for one pod during one cycle, also while preemption adds and removes pods on trial.
- * Nominated pods of the same or a higher priority count as running.
+ * Runs a profile's filters for one pod in one cycle, including while preemption simulates removing pods. Nominated pods
+ * of equal or higher priority count as running.
  */
 export class FilterRunner {
   readonly profile: Profile;
@@ -38,11 +38,11 @@ export class FilterRunner {
   }
 
   /**
-   * Whether only NodeResourcesFit can object to a node with this code, whichever pods it has, and only for what the
-   * kernel adds up.
+   * Returns whether only NodeResourcesFit can reject this node, whatever its pods, and only for kernel-summed
+   * resources.
    */
   dependsOnlyOnSums(code: number, node: NodeInfo): boolean {
-    // The filters before the one that rejected the node have passed it.
+    // Filters earlier than the rejecting one have already passed the node.
     const rejecting = this.profile.filterOf(code)?.code ?? 0;
     return this.pod.request.extended.length === 0 &&
       this.#checks().every(({ filter, check }) =>
@@ -74,7 +74,7 @@ export class FilterRunner {
 
   #checks() {
     const { snapshot, pod } = this;
-    // A pod that is supposed to have come may bring a term that no check knows.
+    // Re-prepare the checks if a simulated pod has added an affinity term that they do not cover.
     if (this.#termsVersion !== snapshot.topologyCounts.termsVersion) {
       this.#termsVersion = snapshot.topologyCounts.termsVersion;
       this.#prepared = this.profile.filters.flatMap((filter) => {
@@ -99,7 +99,7 @@ export class FilterRunner {
     return alone.length > 0 ? alone : this.#amongNominated(node, ask) ?? alone;
   }
 
-  /** Null: there are none that come before this pod. */
+  /** Runs `ask` with the node's competing nominated pods added. Returns null if there are none. */
   #amongNominated<T>(node: NodeInfo, ask: () => T): T | null {
     const { snapshot, pod } = this;
     const before = snapshot.nominations.before(pod, node.name);

@@ -5,14 +5,14 @@ import type { Snapshot } from "./snapshot.ts";
 
 const plugin = "GangScheduling";
 
-/** How many more pods of the pod's gang must find a node before one may be bound. */
+/** Returns how many more pods of the gang need a node before any can be bound. */
 export function shortOfQuorum({ listers, groups }: Snapshot, { group }: PodInfo): number {
   return group === null ? 0 : Math.max(0, (listers.quorumOf(group) ?? 0) - groups.placed(group));
 }
 
 /**
- * Places `needed` of a gang's waiting pods or more, or none. It is one synchronous step, so two gangs never hold half of
- * the resources each. Pods are ended for a gang only if enough of its members then fit.
+ * Places at least `needed` of a gang's pods, or none. It is synchronous, so two gangs can never deadlock holding half
+ * of the resources each. It preempts only if enough members would then fit.
  */
 export function placeGang(
   snapshot: Snapshot,
@@ -20,7 +20,7 @@ export function placeGang(
   needed: number,
   place: (pod: PodInfo) => Placement,
 ): Placement[] {
-  // A member's nomination must not count beside the member itself.
+  // Remove each member's nomination as it is placed, so that it is not counted twice.
   const kept = pods.flatMap(({ uid }) => snapshot.nominations.of(uid) ?? []);
   const restore = () => kept.forEach((each) => snapshot.nominations.set(each));
   const inTurn = (pod: PodInfo) => {
@@ -31,12 +31,12 @@ export function placeGang(
   const plain = pods.map(inTurn);
   restore();
   if (plain.filter(({ decision }) => decision.ok).length >= needed) {
-    // The remaining pods have all chosen their victims in the same cluster state, so they choose again, one by one.
+    // The remaining pods chose their victims independently from the same state, so retry them one at a time.
     return plain.map((each) => preemptionOf(each) === null ? each : withRemedy(each, { kind: "again", message: "" }));
   }
   for (const placement of plain) takeBack(snapshot, placement);
   const isWaiting = kept.some(({ victims }) => victims.some((uid) => snapshot.pod(uid) !== undefined));
-  const forced = isWaiting || !plain.some(preemptionOf) ? [] : tryByForce(snapshot, pods, inTurn);
+  const forced = isWaiting || !plain.some(preemptionOf) ? [] : simulatePreemption(snapshot, pods, inTurn);
   restore();
   if (forced.filter(preemptionOf).length >= needed) return forced;
   return plain.map((each) => {
@@ -51,8 +51,12 @@ export function placeGang(
 
 const waitingMessage = "pod group is waiting for preemption to complete";
 
-/** Each member with the victims of those before it gone. One that needs none is nominated all the same. Changes nothing. */
-function tryByForce(snapshot: Snapshot, pods: readonly PodInfo[], place: (pod: PodInfo) => Placement): Placement[] {
+/** Dry-runs placing each member after evicting earlier members' victims. Members without victims are nominated too. */
+function simulatePreemption(
+  snapshot: Snapshot,
+  pods: readonly PodInfo[],
+  place: (pod: PodInfo) => Placement,
+): Placement[] {
   const undo: (() => void)[] = [];
   const placements = pods.map((pod) => {
     const placement = place(pod);

@@ -4,7 +4,7 @@ import type { Nominations } from "./nominations.ts";
 
 /** The fields that {@linkcode Headroom} keeps for a node. */
 export const headroom = {
-  /** How many nominated pods come before the pod. */
+  /** The number of nominated pods with equal or higher priority. */
   nominated: 1,
   // These fields hold the resources that are free once the nominated pods have arrived.
   freeCpu: 2,
@@ -19,12 +19,12 @@ type HeadroomField = typeof headroom[keyof typeof headroom];
 /** Reads one number about the node with that index. */
 export type ReadHeadroom = (index: number, field: HeadroomField) => number;
 
-/** One cache line. The first number says whether the others are current. */
+/** Eight doubles per node fill one cache line. The first is a flag for whether the others are valid. */
 const stride = 8;
 
 /**
- * Caches the resources that each node has left for pods of one priority, until the node or its nominations change. In a
- * wave of preemptions most nodes are taken by nominated pods, and every cycle would add them all up again.
+ * Caches each node's free resources for pods of one priority, until the node or its nominations change. During mass
+ * preemption most nodes have nominated pods, which every cycle would otherwise sum again.
  */
 export class Headroom {
   readonly #nodes: readonly NodeInfo[];
@@ -42,7 +42,7 @@ export class Headroom {
   }
 
   /**
-   * The result serves one cycle, and must not be called between a `Snapshot.suppose` and its reversal.
+   * Returns a reader that is valid for one cycle. Do not call it while a `Snapshot.suppose` is in effect.
    * @param own the node that the pod itself is nominated to
    */
   of(pod: PodInfo, own: NodeInfo | undefined): ReadHeadroom {
@@ -51,7 +51,7 @@ export class Headroom {
     } else if (pod.priority !== this.#priority) this.#values.fill(0);
     this.#priority = pod.priority;
     const values = this.#values;
-    // A pod does not compete with its own nomination, so the numbers of that node are not kept for other pods.
+    // A pod's own nomination is excluded from its node's values, so those must not be cached for other pods.
     const ownIndex = own?.index ?? -1;
     return (index, field) => {
       const at = index * stride;

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../api/meta.ts";
 
-/** Read access to the cached objects of one kind; an informer is one. Keys are `namespace/name` or `name`. */
+/** Read access to cached objects of one kind, as an informer provides. Keys are `namespace/name` or `name`. */
 export interface Lister<T extends KubeObject> {
   get(key: string): Readonly<T> | undefined;
   list(): readonly Readonly<T>[];

@@ -16,7 +16,7 @@ export interface Listers {
   readonly budgets: (namespace: string) => readonly Readonly<PodDisruptionBudget>[];
   readonly storage: VolumeSources;
   readonly devices: DeviceSources;
-  /** How many pods of a PodGroup get nodes together, or none does; undefined: there is no such group. */
+  /** Returns how many of a PodGroup's pods must be scheduled together, or undefined if there is no such group. */
   readonly quorumOf: (group: string) => number | undefined;
 }
 

@@ -9,10 +9,10 @@ import { isScalarResource, type PodRequest, requestOf } from "./requests.ts";
 import { selectorWithOwnLabels, type Term, termsOf } from "./terms.ts";
 import type { VolumeNeeds } from "./volume_needs.ts";
 
-/** A constraint with its selector ready; undefined: it selects nothing. */
+/** A spread constraint with its compiled selector. An undefined selector matches nothing. */
 export type Spread = Readonly<TopologySpreadConstraint> & { readonly selector: Selector | undefined };
 
-/** A pod and what scheduling asks about it, worked out once. */
+/** A pod with precomputed scheduling data. */
 export interface PodInfo {
   readonly uid: string;
   /** `namespace/name`. */
@@ -26,29 +26,29 @@ export interface PodInfo {
   readonly affinity: CompiledAffinity;
   /** `namespace/name` of the claims that it needs. */
   readonly claims: readonly string[];
-  /** The demands of the pod's claims on the node; null if there are none, or they have not been looked up yet. */
+  /** The node requirements of the pod's claims; null if there are none or they have not been looked up yet. */
   readonly volumes: VolumeNeeds | null;
   /** `namespace/name` of its PodGroup. */
   readonly group: string | null;
   /** The extenders' results for this attempt. */
   readonly advice: ExtenderResult | null;
-  /** Pods with the same one get the same answers from plugins that compile to it, on a node that has not changed. */
+  /** A cache key: pods with equal signatures get the same results from `signature` plugins on an unchanged node. */
   readonly signature: string;
   readonly terms: readonly Term[];
   readonly spread: readonly Spread[];
   readonly isTerminating: boolean;
-  /** Milliseconds since 1970; later than all for one that has not started. */
+  /** The start time in Unix milliseconds, or MAX_SAFE_INTEGER if the pod has not started. */
   readonly startedAt: number;
-  /** Pods with the same one are alike to all other pods: in namespace, labels, terms, and whether they are terminating. */
+  /** A key that is equal for pods with the same namespace, labels, affinity terms and terminating state. */
   readonly likeness: string;
 }
 
-/** The extenders' refusals and scores, by the names of nodes. */
+/** The extenders' rejections and scores, by node name. */
 export interface ExtenderResult {
   readonly refused: ReadonlyMap<string, string>;
-  /** Weighted, of each node that they were shown and have let pass. */
+  /** The weighted score of each node that passed the extenders' filters. */
   readonly scores: ReadonlyMap<string, number>;
-  /** For a pod that fits nowhere: the pods that they let be ended for it. */
+  /** For an unschedulable pod: the node and victims that the extenders approved for preemption. */
   readonly preemption?: { readonly node: string; readonly victims: readonly PodInfo[] };
 }
 
@@ -93,12 +93,12 @@ export function podInfo(pod: Readonly<Pod>): PodInfo {
   };
 }
 
-/** Keys are the user's: `constructor` is one like any other. */
+/** Returns a label's value. It checks own properties only, since a label may be named `constructor`. */
 export function labelOf({ metadata }: Readonly<KubeObject>, key: string): string | undefined {
   return metadata?.labels !== undefined && Object.hasOwn(metadata.labels, key) ? metadata.labels[key] : undefined;
 }
 
-/** Millicores, bytes, counts. */
+/** Resource amounts: CPU in millicores, memory and storage in bytes, and extended resources as integers. */
 export interface Resources {
   cpu: number;
   memory: number;
@@ -106,21 +106,21 @@ export interface Resources {
   extended: Map<string, number>;
 }
 
-/** A node, its pods, and the sums over them. Written by the snapshot alone. */
+/** A node with its pods and their resource totals. Only the snapshot modifies it. */
 export interface NodeInfo {
   readonly name: string;
   node: Readonly<Node>;
   /** The node's index in {@linkcode Snapshot.nodes}. It changes when another node comes or goes. */
   index: number;
   allocatable: Resources & { pods: number };
-  /** Bytes, by each name of each image that it has. */
+  /** Image sizes in bytes, under each of an image's names. */
   images: ReadonlyMap<string, number>;
   readonly used: Resources;
   readonly nonZero: { cpu: number; memory: number };
   readonly pods: Map<string, PodInfo>;
   /** The snapshot's static version at which labels, taints or `unschedulable` last changed here. */
   staticVersion: number;
-  /** Raised whenever a pod comes or goes, or is supposed to. */
+  /** Incremented whenever a pod is added or removed, including in simulations. */
   podsVersion: number;
   /** The cached result of {@linkcode podsByImportance}. */
   sortedPods: readonly PodInfo[] | null;
@@ -154,7 +154,7 @@ export function nodeInfo(node: Readonly<Node>, index: number, staticVersion: num
   };
 }
 
-/** @param sign 1 to add, -1 to remove */
+/** Adds (`sign` 1) or removes (-1) a pod and its requests. */
 export function account(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
   const { request } = pod;
   node.used.cpu += sign * request.cpu;
@@ -171,7 +171,7 @@ export function account(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
   else node.pods.delete(pod.uid);
 }
 
-/** The most important first. The order is kept until a pod comes or goes: each preemption looks at hundreds of nodes. */
+/** Returns a node's pods, most important first. It is cached, since each preemption examines hundreds of nodes. */
 export function podsByImportance(node: NodeInfo): readonly PodInfo[] {
   return node.sortedPods ??= [...node.pods.values()].sort((a, b) =>
     b.priority - a.priority || a.startedAt - b.startedAt || (a.key < b.key ? -1 : 1)

@@ -4,13 +4,13 @@ import type { PodInfo } from "./node_info.ts";
 export interface Nomination {
   readonly pod: PodInfo;
   readonly node: string;
-  /** Uids of the pods that this scheduler has ended for it. */
+  /** The UIDs of the pods that this scheduler evicted for it. */
   readonly victims: readonly string[];
 }
 
-const nobody: readonly PodInfo[] = [];
+const noPods: readonly PodInfo[] = [];
 
-/** Bounded by the waiting pods. */
+/** Indexes nominations by pod and by node. Its size is bounded by the number of pending pods. */
 export class Nominations {
   readonly #byPod = new Map<string, Nomination>();
   readonly #byNode = new Map<string, readonly PodInfo[]>();
@@ -34,12 +34,14 @@ export class Nominations {
   }
 
   on(node: string): readonly PodInfo[] {
-    return this.#byNode.get(node) ?? nobody;
+    return this.#byNode.get(node) ?? noPods;
   }
 
-  /** The pods nominated to the node whose resources this pod may not take. */
+  /**
+   * Returns the other pods nominated to the node with equal or higher priority, whose resources `pod` must not take.
+   */
   before(pod: PodInfo, node: string): readonly PodInfo[] {
-    return this.#byNode.get(node)?.filter(({ uid, priority }) => uid !== pod.uid && priority >= pod.priority) ?? nobody;
+    return this.#byNode.get(node)?.filter(({ uid, priority }) => uid !== pod.uid && priority >= pod.priority) ?? noPods;
   }
 
   set(nomination: Nomination): void {
@@ -50,7 +52,7 @@ export class Nominations {
     this.#onChange(node);
   }
 
-  /** @returns what it was */
+  /** Removes and returns a pod's nomination. */
   delete(uid: string): Nomination | undefined {
     const nomination = this.#byPod.get(uid);
     if (nomination === undefined) return undefined;

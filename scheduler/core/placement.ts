@@ -12,44 +12,44 @@ import type { Snapshot } from "./snapshot.ts";
  * `release`.
  */
 export interface Placement {
-  /** With what was looked up for it. */
+  /** The pod, with its volume requirements resolved. */
   readonly pod: PodInfo;
   readonly decision: Decision;
   readonly release: Release;
 }
 
-const keepsNothing: Release = () => {};
+const noopRelease: Release = () => {};
 
-/** Decides, assumes, reserves. The outcome follows from the seed, the pod and the cluster, whatever was decided before. */
+/** Picks a node, reserves it and assumes the pod. The result depends only on the seed, the pod and the snapshot. */
 export function place(snapshot: Snapshot, waiting: PodInfo, evaluator: Evaluator, seed: number): Placement {
   const pod = evaluator.profile.complete(waiting, snapshot);
-  const decision = decide(snapshot, pod, { evaluator, random: lotOf(seed, pod.uid) }, {
+  const decision = decide(snapshot, pod, { evaluator, random: prngForPod(seed, pod.uid) }, {
     explain: limits.maxDecisionNodes,
   });
-  if (!decision.ok) return { pod, decision, release: keepsNothing };
+  if (!decision.ok) return { pod, decision, release: noopRelease };
   const release = evaluator.profile.reserve(pod, must(snapshot.node(decision.node), "it was chosen"), snapshot);
   if (typeof release !== "function") return refused({ pod, decision }, release.plugin, release.message);
   snapshot.assume(pod, decision.node);
   return { pod, decision, release };
 }
 
-/** As if it had not been placed. */
+/** Undoes a placement. */
 export function takeBack(snapshot: Snapshot, { pod, decision, release }: Placement): void {
   release(false);
   if (decision.ok) snapshot.forget(pod.uid);
 }
 
-/** The pod would have had a node, but for this plugin. */
+/** Turns a successful placement into a rejection by `plugin`. */
 export function refused({ pod, decision }: Omit<Placement, "release">, plugin: string, message: string) {
   const { evaluated, feasible, nodes } = decision;
   return {
     pod,
     decision: { ok: false, evaluated, feasible, nodes, message, plugins: [plugin] },
-    release: keepsNothing,
+    release: noopRelease,
   } satisfies Placement;
 }
 
-function lotOf(seed: number, uid: string): Prng {
+function prngForPod(seed: number, uid: string): Prng {
   let hash = seed;
   for (let i = 0; i < uid.length; i++) hash = Math.imul(hash ^ uid.charCodeAt(i), 0x01000193); // FNV-1a
   return prng(hash >>> 0);

@@ -10,49 +10,48 @@ import type { Snapshot } from "./snapshot.ts";
 export const maxNodeScore = 100;
 
 /**
- * One plugin: the points of the scheduling framework at which it takes part, and how. It takes part by being listed in
- * `plugins/mod.ts`. A core: synchronous, without effects.
+ * A scheduler plugin and the extension points that it implements. To enable one, list it in `plugins/mod.ts`. Plugins
+ * are synchronous and do no I/O.
  * @see KEP-624
  */
 export interface Plugin {
-  /** As upstream's: Events, metrics and decisions show it. */
+  /** The upstream plugin name, shown in Events, metrics and decisions. */
   readonly name: string;
-  /** Why the pod may not even wait for a node; null when it may. */
+  /** Returns why the pod must not enter the active queue, or null if it may. */
   preEnqueue?(pod: Readonly<Pod>, cluster: Snapshot): string | null;
-  /** Pods with a higher number are tried first; null: its priority, as with upstream's PrioritySort. */
+  /** Returns a rank; higher ranks are tried first. Null falls back to the pod's priority, as in PrioritySort. */
   queueSort?(pod: PodInfo): number | null;
   /** Evaluates the pod before any node is looked at. Null means that all nodes are candidates. */
   preFilter?(pod: PodInfo, snapshot: Snapshot): PreFilterResult | null;
   readonly filter?: Filter | ClusterFilter;
-  /** Looks for a remedy for a pod that fits nowhere. Plugins are asked until one has one; null passes to the next. */
+  /** Looks for a way to fit an unschedulable pod, such as preemption. Null defers to the next plugin. */
   postFilter?(attempt: FailedAttempt): PostFilterResult | null;
   readonly score?: Score | ClusterScore;
-  /** Keeps what the pod needs on its node from the pods after it, or says why it cannot. `binding/` goes on from there. */
+  /** Reserves resources for the pod on its node and returns a release function, or a failure message. */
   reserve?(pod: PodInfo, node: NodeInfo, cluster: Snapshot): Release | string | null;
-  /** Whether `event` may make `pod`, which this plugin rejected, fit: the queueing hint (KEP-4247). Absent: any may. */
+  /** The queueing hint (KEP-4247): whether `event` may help a pod that this plugin rejected. Defaults to true. */
   hint?(pod: PodInfo, event: ClusterEvent): boolean;
 }
 
-/** Ends a reservation: the API knows of it by now, or the pod does not come. */
+/** Releases a reservation, because the API reflects it or because the bind was abandoned. */
 export type Release = (wasBound: boolean) => void;
 
-/** The only nodes that are looked at, or why none is. */
+/** The candidate nodes, or the reason why there are none. */
 export type PreFilterResult = { readonly nodes: ReadonlySet<string> } | { readonly reason: string };
 
 export interface Filter {
-  /** Why the pod cannot run on the node; empty when this plugin lets it. */
+  /** Returns why the pod cannot run on the node, or an empty list if it can. */
   reject(pod: PodInfo, node: NodeInfo): readonly string[];
-  /** False: the plugin has nothing to say about this pod, and is asked about no node. */
+  /** If this returns false, the filter is skipped for the pod. */
   applies?(pod: PodInfo): boolean;
-  /** It says the same of every node that it rejects, so a failure on 5,000 nodes is put in words once. */
+  /** Set if the rejection message is the same for every node, so that it is built only once. */
   readonly sameWords?: true;
   /** Whether removing pods from a rejected node could help (upstream's Unschedulable). If absent, it never does. */
   preemptible?(pod: PodInfo, node: NodeInfo, reasons: () => readonly string[]): boolean;
   /**
-   * Absent: asked about each node, for each pod.
-   * `signature`: the answer depends on no more than {@linkcode PodInfo.signature} and the node's name, labels, taints and
-   * `unschedulable`. It is asked when one of them changes, and the answers of all such plugins are one column.
-   * A {@linkcode CompiledFilter}: the kernel in asm/ works it out.
+   * How results can be precomputed. If absent, the filter runs for every pod and node. `signature` means that the
+   * result depends only on {@linkcode PodInfo.signature} and the node's name, labels, taints and `unschedulable`; such
+   * filters share one cached column, refreshed on change. A {@linkcode CompiledFilter} runs in the kernel in asm/.
    */
   readonly compiles?: "signature" | CompiledFilter;
 }
@@ -61,11 +60,11 @@ export interface Filter {
 export type Check = (node: NodeInfo) => readonly string[];
 export const passes: readonly string[] = [];
 
-/** A filter that looks beyond the node: PreFilter and Filter, with what lies between them in a closure. */
+/** A filter that needs cluster-wide state. It combines PreFilter and Filter, with their shared state in a closure. */
 export interface ClusterFilter extends Pick<Filter, "sameWords" | "preemptible"> {
   /**
-   * Null if the filter does not apply. The check runs again after preemption removes pods, so it must read the
-   * topology counts, not copy them.
+   * Returns the per-node check, or null if the filter does not apply. Preemption reruns the check after removing pods,
+   * so it must read the live topology counts.
    */
   prepare(pod: PodInfo, cluster: Snapshot): Check | null;
 }
@@ -88,19 +87,19 @@ export interface FailedAttempt {
 
 export type PostFilterResult =
   | { readonly kind: "preempt"; readonly node: string; readonly victims: readonly PodInfo[] }
-  /** A claim gives up devices that tie the pod to nodes where it does not fit. */
+  /** Deallocate a claim whose devices restrict the pod to nodes where it does not fit. */
   | { readonly kind: "deallocate"; readonly claim: Claim; readonly message: string }
-  /** `wait`: the pod keeps its nomination. `again`: it is tried once more at once. */
+  /** With `wait` the pod keeps its nomination. With `again` it is retried immediately. */
   | { readonly kind: "wait" | "again" | "none"; readonly message: string };
 
-/** The reason in a victim's condition DisruptionTarget. */
+/** The reason in a victim's DisruptionTarget condition. */
 export const preemptionReason = "PreemptionByScheduler";
 
-/** The one filter that the kernel works out by itself, and how to read what it says. */
+/** The one filter that the asm/ kernel evaluates itself, and how to decode its result. */
 export interface CompiledFilter {
-  /** The kernel's answer: 0 when the pod fits, else bits from 1 << 8 on. What the kernel is compared with. */
+  /** The reference for the kernel's result: 0 if the pod fits, otherwise flags from 1 << 8 upward. */
   bits(pod: PodInfo, node: NodeInfo): number;
-  /** The bits in words; null when only the node itself can tell. */
+  /** Converts the flags to messages. Returns null if they depend on the node. */
   words(bits: number, pod: PodInfo): readonly string[] | null;
 }
 
@@ -108,24 +107,24 @@ export interface Score {
   readonly weight: number;
   /** The raw score of a feasible node. */
   raw(pod: PodInfo, node: NodeInfo): number;
-  /** How raw scores become 0 to 100: as they are, or relative to the best raw score, or that reversed. */
+  /** How raw scores map to 0-100: unchanged, scaled by the highest raw score, or scaled and inverted. */
   readonly normalize: "none" | "most" | "least";
-  /** False: the plugin has nothing to say about this pod and adds nothing. */
+  /** If this returns false, the plugin adds no score for the pod. */
   applies?(pod: PodInfo): boolean;
   /**
-   * Absent: asked about each feasible node, for each pod. `taints` and `affinity`: raw scores that depend on what a
-   * `signature` filter may; the kernel has a column for each. `fit` and `balance`: the kernel works them out.
+   * How scores can be precomputed. If absent, the plugin runs for every pod and feasible node. `taints` and `affinity`
+   * are cached kernel columns, with the same inputs as `signature` filters. The kernel computes `fit` and `balance`.
    */
   readonly compiles?: CompiledScore;
 }
 
-/** From 0 to 100 for each of the feasible nodes. */
+/** Scores each of the feasible nodes from 0 to 100. */
 export type Rank = (nodes: readonly NodeInfo[]) => readonly number[];
 
-/** A score that looks beyond the node: PreScore, Score and NormalizeScore. */
+/** A score that needs cluster-wide state. It combines PreScore, Score and NormalizeScore. */
 export interface ClusterScore {
   readonly weight: number;
-  /** Null: it has nothing to say. */
+  /** Returns the scoring function, or null if the plugin does not apply to the pod. */
   prepare(pod: PodInfo, cluster: Snapshot): Rank | null;
 }
 

@@ -1,18 +1,18 @@
 import { adjust } from "./topology_counts.ts";
 
-const nobody: ReadonlySet<string> = new Set();
+const noMembers: ReadonlySet<string> = new Set();
 
 /** The member pods of each PodGroup, by `namespace/name`. */
 export class PodGroups {
   readonly #members = new Map<string, Set<string>>();
   readonly #placed = new Map<string, number>();
 
-  /** Uids, with a node or without. */
+  /** Returns the UIDs of a group's pods, whether scheduled or not. */
   members(group: string): ReadonlySet<string> {
-    return this.#members.get(group) ?? nobody;
+    return this.#members.get(group) ?? noMembers;
   }
 
-  /** How many have a node, seen or assumed. */
+  /** Returns how many of a group's pods are bound or assumed. */
   placed(group: string): number {
     return this.#placed.get(group) ?? 0;
   }

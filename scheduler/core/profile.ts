@@ -21,13 +21,13 @@ import type { Snapshot } from "./snapshot.ts";
 import { withVolumes } from "./volumes.ts";
 
 /**
- * Why a node cannot take a pod is one int32, its code: 0 when it can; from 1 on the place of the plugin that rejects it
- * first; {@linkcode outsideCode}; or, from 1 << 8 on, the bits of the compiled filter. asm/ has the same numbers.
+ * The status code of a node excluded by PreFilter. Other codes are 0 if the pod fits, the 1-based index of the first
+ * rejecting filter, or the compiled filter's flags from 1 << 8 upward. asm/ uses the same numbers.
  */
 export const outsideCode = 254;
 const firstBit = 1 << 8;
 
-/** A plugin's filter with all that it may leave out: the engine is quicker with objects of one shape. */
+/** A filter with all optional fields filled in, since V8 is faster with objects of a single shape. */
 export interface ListedFilter {
   readonly name: string;
   readonly code: number;
@@ -67,7 +67,7 @@ function listedScore(name: string, score: Score | ClusterScore): ListedScore {
 export interface Preselected {
   /** Null: every node. */
   readonly nodes: ReadonlySet<string> | null;
-  /** Why no node is looked at at all, or null. */
+  /** The reason why all nodes were excluded, or null. */
   readonly reason: string | null;
   /** The plugins that restricted the nodes, sorted. */
   readonly plugins: readonly string[];
@@ -75,7 +75,7 @@ export interface Preselected {
 
 const everyNode: Preselected = { nodes: null, reason: null, plugins: [] };
 
-/** A list of plugins, ready to be asked. In its order: a node's reasons are those of the first plugin that rejects it. */
+/** An ordered list of plugins. A rejected node reports the reasons of the first plugin that rejects it. */
 export class Profile {
   /** The `spec.schedulerName` of its pods. */
   readonly name: string;
@@ -91,7 +91,7 @@ export class Profile {
   readonly #preFilters: readonly Plugin[];
   readonly #compiled: { readonly filter: ListedFilter; readonly by: CompiledFilter } | null;
 
-  /** @param isIgnored of an extended resource: somebody else counts it */
+  /** @param isIgnored selects the extended resources that the scheduler does not account for */
   constructor(plugins: readonly Plugin[], name = "default-scheduler", isIgnored = (_resource: string) => false) {
     this.name = name;
     this.#isIgnored = isIgnored;
@@ -120,7 +120,7 @@ export class Profile {
     this.#compiled = compiled[0] ?? null;
   }
 
-  /** Why the pod may not be tried at all, or null. */
+  /** Runs the PreEnqueue plugins. Returns why the pod is gated, or null. */
   gate(pod: Readonly<Pod>, cluster: Snapshot): string | null {
     for (const plugin of this.#gates) {
       const reason = plugin.preEnqueue?.(pod, cluster) ?? null;
@@ -129,7 +129,7 @@ export class Profile {
     return null;
   }
 
-  /** Higher ones leave the queue first. */
+  /** Returns a pod's queue rank. Higher ranks are popped first. */
   rank(pod: PodInfo): number {
     for (const plugin of this.#sorters) {
       const rank = plugin.queueSort?.(pod) ?? null;
@@ -138,7 +138,7 @@ export class Profile {
     return pod.priority;
   }
 
-  /** A waiting pod as the plugins are to see it now. */
+  /** Prepares a pod for the plugins: resolves its volumes and drops ignored extended resources. */
   complete(waiting: PodInfo, { listers }: Snapshot): PodInfo {
     const pod = withVolumes(waiting, listers.storage);
     if (pod.request.extended.length === 0) return pod;
@@ -173,7 +173,7 @@ export class Profile {
     return release;
   }
 
-  /** @param by only the plugins whose filter compiles to that */
+  /** Runs the PreFilter plugins. @param by if set, only those whose filter has this `compiles` value */
   preselect(pod: PodInfo, snapshot: Snapshot, by?: "signature"): Preselected {
     let selected = everyNode;
     for (const plugin of this.#preFilters) {
@@ -187,30 +187,30 @@ export class Profile {
     return selected;
   }
 
-  /** Whether a plugin that rejected the pod finds the event helpful; without a plugin, every event may help. */
+  /** Returns whether the event may help, according to any plugin that rejected the pod. True if there is none. */
   helps(rejectedBy: readonly string[], pod: PodInfo, event: ClusterEvent): boolean {
     if (rejectedBy.length === 0) return true;
     return rejectedBy.some((name) => this.#plugins.get(name)?.hint?.(pod, event) ?? true);
   }
 
-  /** The filter behind a code; undefined for 0 and {@linkcode outsideCode}. */
+  /** Returns the filter that produced a code; undefined for 0 and {@linkcode outsideCode}. */
   filterOf(code: number): ListedFilter | undefined {
     return code >= firstBit ? this.#compiled?.filter : this.filters[code - 1];
   }
 
-  /** The texts of a code that says them itself; null: only the node can tell. */
+  /** Returns the messages for a compiled filter's code, or null if they depend on the node. */
   words(code: number, pod: PodInfo): readonly string[] | null {
     return code >= firstBit ? this.#compiled?.by.words(code, pod) ?? null : null;
   }
 
-  /** Whether a code stands for the same texts on every node. */
+  /** Returns whether a code has the same messages on every node. */
   isPrecise(code: number, pod: PodInfo): boolean {
     if (code >= firstBit) return this.#compiled?.by.words(code, pod) !== null;
     return code === outsideCode || this.filterOf(code)?.sameWords === true;
   }
 }
 
-/** Filters and scores all nodes by the plugins of its profile. Pure but for its own memory. */
+/** Filters and scores all nodes with a profile's plugins. It has no side effects other than caching. */
 export interface Evaluator {
   readonly profile: Profile;
   evaluate(snapshot: Snapshot, pod: PodInfo): Evaluation;

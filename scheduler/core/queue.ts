@@ -5,11 +5,11 @@ import type { ClusterEvent } from "./events.ts";
 import type { PodInfo } from "./node_info.ts";
 import type { Profile } from "./profile.ts";
 
-/** Milliseconds, as the config of {@linkcode SchedulingQueue}. */
+/** The timing settings of {@linkcode SchedulingQueue}, in milliseconds. */
 export interface QueueConfig {
   readonly initialBackoffMs: number;
   readonly maxBackoffMs: number;
-  /** A pod that no event has helped for so long is tried again. */
+  /** An unschedulable pod is retried after this long even if no event wakes it. */
   readonly maxUnschedulableMs: number;
   readonly leftoverPeriodMs: number;
 }
@@ -21,7 +21,7 @@ export interface QueueRules extends Pick<Profile, "helps" | "rank"> {
 
 export type QueueName = "active" | "backoff" | "unschedulable" | "gated";
 
-/** Why a pod came to where it is, by upstream's names. */
+/** The event that moved a pod into a queue, with upstream's names. */
 export type QueueEvent =
   | Exclude<ClusterEvent["kind"], "PodUpdate">
   | "UnscheduledPodAdd"
@@ -32,33 +32,33 @@ export type QueueEvent =
   | "ForceActivate"
   | "UnschedulableTimeout";
 
-/** How many pods came to each place, by event, since the beginning. */
+/** The cumulative number of pods added to each queue, by event. */
 export type IncomingCounts = ReadonlyMap<QueueEvent, Readonly<Record<QueueName, number>>>;
 
 /** A waiting pod. Read-only outside the queue. */
 export interface QueuedPod {
   readonly info: PodInfo;
-  /** When it came to where it is; milliseconds, monotonic. */
+  /** When the pod was last queued, in monotonic milliseconds. */
   readonly timestamp: number;
-  /** When it was first tried; null before. */
+  /** When the pod was first tried, or null if it has not been. */
   readonly firstTriedAt: number | null;
-  /** Tries begun. */
+  /** The number of attempts started. */
   readonly attempts: number;
-  /** The plugins that rejected it last. */
+  /** The plugins that rejected the pod in its last attempt. */
   readonly plugins: readonly string[];
-  /** `inFlight`: popped, neither given back nor gone yet. */
+  /** The pod's queue, or `inFlight` if it has been popped and not yet returned or deleted. */
   readonly place: QueueName | "inFlight";
-  /** Why it may not be tried at all, for gated ones. */
+  /** The reason why the pod is gated, or null. */
   readonly gate: string | null;
 }
 
 interface Entry extends Mutable<QueuedPod> {
-  /** Tries that found no node, and failures in a row: each sets its own backoff. */
+  /** The counts of unschedulable attempts and of consecutive errors. Each drives its own backoff. */
   unschedulableCount: number;
   errorCount: number;
   backoffUntil: number;
   readonly sequence: number;
-  /** The one heap item of this entry that counts; others are left-overs. */
+  /** Identifies the entry's current heap item. Items with other tickets are stale. */
   ticket: number;
 }
 
@@ -75,13 +75,13 @@ interface Item {
 }
 
 /**
- * The pods without a node, as a state machine; `now` is monotonic milliseconds. Active pods are ordered by priority, then
- * by time. A pod that fits nowhere waits as unschedulable until an event that one of the plugins that rejected it finds
- * helpful (KEP-4247), or five minutes; then it may still have to wait out its backoff, unless nothing else is to do
- * (upstream's SchedulerPopFromBackoffQ). A pod whose bind failed always waits out its backoff.
+ * The queue of unscheduled pods; `now` is monotonic milliseconds. Active pods are ordered by priority, then time. An
+ * unschedulable pod waits for five minutes, or for an event that a rejecting plugin's hint accepts (KEP-4247). It then
+ * waits out any remaining backoff, unless the active queue is empty (SchedulerPopFromBackoffQ). A pod whose bind failed
+ * always waits out its backoff.
  *
- * Upstream also replays the events that arrive while a pod is being tried. Here a try is synchronous, so there are none.
- * Bounded by the pods that the API server holds: a pod is in one place at a time.
+ * Unlike upstream, the queue does not replay events that arrive during an attempt, because attempts are synchronous.
+ * Each pod is in one queue at a time, so the size is bounded by the number of pods in the API.
  */
 export class SchedulingQueue {
   readonly #config: QueueConfig;
@@ -102,7 +102,7 @@ export class SchedulingQueue {
   #sequence = 0;
   #leftoverAt: number;
 
-  /** @param profile whose gates and queueing hints decide */
+  /** @param profile supplies the gates and queueing hints */
   constructor(config: QueueConfig, profile: QueueRules, now: number) {
     this.#config = config;
     this.#profile = profile;
@@ -121,12 +121,12 @@ export class SchedulingQueue {
     return this.#entries.get(uid);
   }
 
-  /** All waiting pods, in order of name. @param limit at most so many */
+  /** Returns up to `limit` queued pods, sorted by name. */
   list(limit: number): QueuedPod[] {
     return [...this.#entries.values()].sort((a, b) => (a.info.key < b.info.key ? -1 : 1)).slice(0, limit);
   }
 
-  /** Takes in a pod, or its new version. */
+  /** Adds a pod, or updates it if it is already queued. */
   set(info: PodInfo, now: number): void {
     const entry = this.#entries.get(info.uid);
     if (entry === undefined) return this.#add(info, now);
@@ -167,7 +167,7 @@ export class SchedulingQueue {
     this.#move(entry, entry.place, "UnscheduledPodAdd");
   }
 
-  /** Asks again whether a gated pod may be tried. */
+  /** Rechecks a gated pod, and activates it if it is no longer gated. */
   reconsider(uid: string, now: number): void {
     const entry = this.#entries.get(uid);
     if (entry?.place !== "gated") return;
@@ -181,7 +181,7 @@ export class SchedulingQueue {
     for (const uid of this.#entries.keys()) this.reconsider(uid, now);
   }
 
-  /** The pod is gone, or has a node. False when it was not here. */
+  /** Removes a pod that was deleted or bound. Returns false if it was not queued. */
   delete(uid: string): boolean {
     const entry = this.#entries.get(uid);
     if (entry === undefined) return false;
@@ -192,7 +192,7 @@ export class SchedulingQueue {
     return true;
   }
 
-  /** The next pod to try, or undefined. Give it back with `unschedulable` or `failed`, or take it out with `delete`. */
+  /** Pops the next pod, if any. The caller must then call `unschedulable`, `failed` or `delete` for it. */
   pop(now: number): QueuedPod | undefined {
     this.flush(now);
     let entry = take(this.#active);
@@ -204,7 +204,7 @@ export class SchedulingQueue {
     return this.#begin(entry, now);
   }
 
-  /** Pops a certain pod before its turn, unless it may not be tried or is being tried. */
+  /** Pops a specific pod out of order, unless it is gated or already in flight. */
   take(uid: string, now: number): QueuedPod | undefined {
     const entry = this.#entries.get(uid);
     return entry === undefined || entry.place === "gated" || entry.place === "inFlight"
@@ -219,7 +219,7 @@ export class SchedulingQueue {
     return entry;
   }
 
-  /** A popped pod that fits nowhere: `plugins` rejected it. */
+  /** Requeues a popped pod that `plugins` rejected on all nodes. */
   unschedulable(uid: string, plugins: readonly string[], now: number): void {
     const entry = this.#entries.get(uid);
     if (entry?.place !== "inFlight") return;
@@ -231,7 +231,7 @@ export class SchedulingQueue {
     this.#move(entry, "unschedulable", "ScheduleAttemptFailure");
   }
 
-  /** A popped pod that could not be bound, through no fault of the pod. */
+  /** Requeues a popped pod with backoff after an error, such as a failed bind. */
   failed(uid: string, now: number): void {
     const entry = this.#entries.get(uid);
     if (entry?.place !== "inFlight") return;
@@ -242,7 +242,7 @@ export class SchedulingQueue {
     this.#move(entry, "backoff", "ScheduleAttemptFailure");
   }
 
-  /** A popped pod that was not tried to its end: back to where it was, as if never popped. */
+  /** Returns a popped pod to the active queue without counting the attempt. */
   putBack(uid: string): void {
     const entry = this.#entries.get(uid);
     if (entry?.place !== "inFlight") return;
@@ -262,19 +262,19 @@ export class SchedulingQueue {
     return woken;
   }
 
-  /** Wakes a pod whatever the hints say. */
+  /** Moves an unschedulable pod to the active queue, ignoring hints and backoff. */
   activate(uid: string): void {
     const entry = this.#entries.get(uid);
     if (entry?.place === "unschedulable") this.#move(entry, "active", "ForceActivate");
   }
 
-  /** The same, after its backoff. */
+  /** Like {@linkcode activate}, but the pod first waits out its backoff. */
   retry(uid: string, now: number): void {
     const entry = this.#entries.get(uid);
     if (entry?.place === "unschedulable") this.#wake(entry, now, "ForceActivate");
   }
 
-  /** Moves what waited long enough. */
+  /** Requeues the pods whose backoff or unschedulable timeout has expired. */
   flush(now: number): void {
     for (const heap of [this.#backoff, this.#errorBackoff]) {
       for (;;) {
@@ -291,7 +291,7 @@ export class SchedulingQueue {
     }
   }
 
-  /** When the next call of `flush` will have something to do, as far as is known now; null: never. */
+  /** Returns when `flush` next has work to do, or null if none is pending. */
   nextFlushAt(): number | null {
     const times = [peek(this.#backoff)?.backoffUntil, peek(this.#errorBackoff)?.backoffUntil];
     if (this.#unschedulable.size > 0) times.push(this.#leftoverAt);
@@ -312,7 +312,7 @@ export class SchedulingQueue {
     counts[place]++;
   }
 
-  /** @param event null: nothing that upstream counts */
+  /** Moves an entry to a queue. @param event null if upstream's metrics do not count the move */
   #move(entry: Entry, place: QueueName | "inFlight", event: QueueEvent | null): void {
     if (event !== null && place !== "inFlight") this.#tally(event, place);
     this.#counts[entry.place]--;
@@ -331,7 +331,7 @@ export class SchedulingQueue {
     else if (place === "backoff") this.#push(entry.errorCount > 0 ? this.#errorBackoff : this.#backoff, item);
   }
 
-  /** A heap cannot drop an item from its middle, so moved entries leave theirs behind; at twice the size, tidy up. */
+  /** Pushes an item. Stale items are removed lazily, by compacting the heap when it grows to twice the entry count. */
   #push(heap: Heap<Item>, item: Item): void {
     heap.push(item);
     if (heap.size <= 2 * this.#entries.size + 64) return;
@@ -357,7 +357,7 @@ function soonest(a: Item, b: Item): boolean {
   return a.backoffUntil !== b.backoffUntil ? a.backoffUntil < b.backoffUntil : before(a, b);
 }
 
-/** The heap's first entry that still counts; items left behind are dropped on the way. */
+/** Returns the heap's first live entry, discarding stale items. */
 function peek(heap: Heap<Item>): Entry | undefined {
   for (let top = heap.peek(); top !== undefined; top = heap.peek()) {
     if (top.ticket === top.entry.ticket) return top.entry;
@@ -372,7 +372,7 @@ function take(heap: Heap<Item>): Entry | undefined {
   return entry;
 }
 
-/** Whether anything that plugins read differs. A changed status alone must not wake the pod: we write it ourselves. */
+/** Returns whether a field that plugins read has changed. Status is ignored, since the scheduler itself writes it. */
 function changed(old: PodInfo, info: PodInfo): boolean {
   return old.signature !== info.signature ||
     JSON.stringify(old.request) !== JSON.stringify(info.request) ||

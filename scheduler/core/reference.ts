@@ -5,8 +5,8 @@ import { type Evaluator, outsideCode, type Profile } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
- * The evaluator without tricks: every plugin on every node, as upstream's framework runs them. The oracle of the
- * others, and what a reader should read first.
+ * Returns the unoptimized evaluator, which runs every plugin on every node as upstream does. It is the test oracle for
+ * the other evaluators, and the best one to read first.
  */
 export function referenceEvaluator(profile: Profile): Evaluator {
   return { profile, evaluate: (snapshot, pod) => evaluate(profile, snapshot, pod) };

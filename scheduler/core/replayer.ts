@@ -6,19 +6,19 @@ import { place } from "./placement.ts";
 import type { Evaluator } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** Where a pod went, and where it would. Null: to no node. */
+/** A pod's actual node (`was`) and the node that the replay chose (`would`). Null means none. */
 export interface ReplayedPlacement {
   /** `namespace/name`. */
   readonly pod: string;
   was: string | null;
   would: string | null;
-  /** Why to none. */
+  /** Why the replay chose no node. */
   reason: string;
 }
 
 /**
- * Replays a history of pods, and schedules each again at the moment at which it was bound. The pod then occupies the
- * node that the replay chose, for as long as it really lived.
+ * Replays a history of pods, rescheduling each at the moment when it was originally bound. The pod then occupies the
+ * node that the replay chose for its actual lifetime.
  */
 export class Replayer {
   /** The outcome for each pod, by UID, in the order of the decisions. */
@@ -65,7 +65,7 @@ export class Replayer {
     }
   }
 
-  /** @returns the pod, or its gang */
+  /** Schedules a pod, together with its gang if it has one. @returns the pods that were tried */
   #decide(first: PodInfo): readonly PodInfo[] {
     const snapshot = this.#snapshot;
     const evaluator = this.#evaluators.get(first.pod.spec?.schedulerName ?? "");
@@ -80,7 +80,7 @@ export class Replayer {
     const fellows = needed === 0 ? [] : [...snapshot.groups.members(first.group ?? "")];
     const pods = [...new Set([first, ...fellows.flatMap((uid) => this.#waiting.get(uid) ?? [])])];
     for (const { pod, decision, release } of needed === 0 ? pods.map(one) : placeGang(snapshot, pods, needed, one)) {
-      // While history is played, it tells who has which volume and device.
+      // During playback, the recorded history determines volume and device ownership, so drop the reservation.
       if (!this.#hasEnded) release(true);
       if (decision.ok) this.#note(pod, decision.node, "");
       else {this.#note(

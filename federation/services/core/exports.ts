@@ -8,7 +8,7 @@ import { labelValue, qualifiedName } from "../../../api/names.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import type { Source, SourceObjects } from "./types.ts";
 
-/** The properties that one export, or all of them together, ask of the ServiceImport. */
+/** The ServiceImport properties requested by one export, or merged from all of them. */
 export interface Exported {
   readonly spec: ServiceImportSpec;
   readonly labels: Readonly<Record<string, string>>;
@@ -27,7 +27,7 @@ function problemOf({ service, serviceExport }: SourceObjects): Problem | null {
   if (service.spec?.type === "ExternalName") {
     return { reason: "InvalidServiceType", message: "A Service of type ExternalName cannot be exported" };
   }
-  // Every member would refuse the ServiceImport, also for the other exports of this Service.
+  // Invalid metadata would make every member reject the ServiceImport, breaking the Service's other exports too.
   const { exportedLabels = {}, exportedAnnotations = {} } = serviceExport?.spec ?? {};
   const errors = [
     ...Object.entries(exportedLabels).flatMap(([key, value]) =>
@@ -74,9 +74,9 @@ export function isSamePort(a: ImportedPort, b: ImportedPort): boolean {
 }
 
 /**
- * The oldest export decides everything but the ports. Those are united, and of two with one name or one number the older
- * stays.
- * @param exports the oldest first
+ * Merges exports. The oldest decides everything except the ports, which are a union; on a name or number clash the
+ * older port wins.
+ * @param exports sorted oldest first
  */
 export function merge(exports: readonly Exported[]): Exported | null {
   const [oldest] = exports;
@@ -88,7 +88,7 @@ export function merge(exports: readonly Exported[]): Exported | null {
   return { ...oldest, spec: { ...oldest.spec, ports } };
 }
 
-/** The properties that all exports should agree on, by the API's reason for a conflict. */
+/** The properties on which all exports must agree, keyed by the Conflict condition's reason. */
 const comparedProperties: Readonly<Record<string, (exported: Exported) => unknown>> = {
   TypeConflict: ({ spec }) => spec.type,
   PortConflict: ({ spec }) => spec.ports.toSorted((a, b) => compareStrings(a.name ?? "", b.name ?? "")),

@@ -25,14 +25,14 @@ export interface Importer extends ServiceName {
   readonly hasNamespace: boolean;
   readonly isOnLoopback: boolean;
   readonly serviceImport: Readonly<ServiceImport> | undefined;
-  /** The Service with the {@linkcode derivedName}, whoever made it. */
+  /** The Service with the {@linkcode derivedName}, even if the hub did not create it. */
   readonly derived: Readonly<Service> | undefined;
   readonly slices: readonly Readonly<EndpointSlice>[];
 }
 
 const maxNameLength = 63;
 
-/** The name that Karmada uses too. */
+/** Returns the name of an import's derived Service, which matches Karmada's. */
 export function derivedName(name: string): string {
   const whole = `derived-${name}`;
   const suffix = `-${shortHash(name)}`;
@@ -40,8 +40,8 @@ export function derivedName(name: string): string {
 }
 
 /**
- * Whether the hub made the object. One that a policy has taken over since does not count: the two controllers would overwrite
- * each other for ever. Hubs of ac49c45b set no label, so an object without one may be this hub's.
+ * Returns whether this hub's importer manages the object. Objects taken over by a policy are excluded, or the two
+ * controllers would fight. Release ac49c45b set no hub label, so an object without one counts as ours.
  */
 function isManaged(object: Readonly<KubeObject> | undefined, hubId: string): boolean {
   const { labels, annotations } = object?.metadata ?? {};
@@ -49,7 +49,7 @@ function isManaged(object: Readonly<KubeObject> | undefined, hubId: string): boo
     (labels[hubLabel] ?? hubId) === hubId;
 }
 
-/** Whether another hub or another implementation of the API serves the import. A user's own import has no address yet. */
+/** Returns whether another hub or MCS implementation manages the import. User-created ones have no IP and are not. */
 function isForeign({ serviceImport, derived, hubId }: Importer): boolean {
   if (serviceImport === undefined || isManaged(serviceImport, hubId)) return false;
   const { metadata, spec } = serviceImport;
@@ -64,11 +64,11 @@ function isForeign({ serviceImport, derived, hubId }: Importer): boolean {
   return spec?.ips?.some((ip) => !isManaged(derived, hubId) || ip !== derived?.spec?.clusterIP) === true;
 }
 
-/** @param sources every member, the importer too. One that is not among them has left. */
+/** Plans the writes for one import. @param sources all current members, including the importer */
 export function planImport(found: Importer, sources: readonly Source[], now: number): Write[] {
   if (!found.hasNamespace) return [];
   const importer = { ...found, slices: found.slices.filter((each) => (hubOf(each) ?? found.hubId) === found.hubId) };
-  // The other implementation also reports on the member's export.
+  // The other implementation also writes the export's status, so only clean up this hub's objects.
   if (isForeign(importer)) return removals({ ...importer, serviceImport: undefined }, now);
   const exports = validExports(sources);
   const own = sources.find(({ cluster }) => cluster === importer.cluster)?.objects;
@@ -100,7 +100,7 @@ function importWrites(
     ];
   }
   const isHeadless = merged.spec.type === "Headless";
-  // A Service's clusterIP cannot change, so a change of type takes a new one.
+  // A Service's clusterIP is immutable, so switching to or from headless requires recreating it.
   const isCurrent = derived !== undefined && (derived.spec?.clusterIP === "None") === isHeadless;
   const ports = withNames(merged.spec.ports);
   const target = { ...importer, serviceName: derivedName(name), ports };
@@ -122,8 +122,8 @@ function importWrites(
 }
 
 /**
- * A new leader may be unable to read a member that an import came from. The import itself then stands in for that
- * member's export. Its status lists the clusters by the age of their exports.
+ * Adds exports for members that a new leader has not been able to read, reconstructed from the existing import. The
+ * import's status lists the clusters in order of export age, which preserves their precedence.
  */
 function withUnreadExports(
   seen: readonly ClusterExport[],
@@ -139,7 +139,9 @@ function withUnreadExports(
   return all;
 }
 
-/** Only objects with this hub's label go: the lack of an export says nothing about those of another hub. */
+/**
+ * Plans the removal of an import. Only objects with this hub's label are removed, since other hubs have other exports.
+ */
 function removals(importer: Importer, now: number): Write[] {
   const { namespace, serviceImport, derived, slices, hubId } = importer;
   const isOwn = (object: Readonly<KubeObject> | undefined) => object !== undefined && hubOf(object) === hubId;
@@ -155,16 +157,16 @@ function removals(importer: Importer, now: number): Write[] {
   ];
 }
 
-/** A Service with several ports must name each of them, and an export with a single port need not. */
+/** Names unnamed ports. A multi-port Service requires names, but a single-port export may lack one. */
 function withNames(ports: readonly ImportedPort[]): readonly ImportedPort[] {
   if (ports.length < 2) return ports;
   return ports.map((each) => ({ name: `port-${each.port}-${each.protocol ?? "TCP"}`.toLowerCase(), ...each }));
 }
 
 /**
- * While the importer has a ready endpoint for a port, other members' endpoints do not serve it. A slice that is left with
- * no port keeps them all, but loses the label by which proxies find it. Slices in use come first, so that a Service is
- * never without endpoints in between.
+ * Removes ports from remote slices while the importer has a ready local endpoint for them. A slice that would have no
+ * ports left keeps them, but loses the label that proxies select by. Active slices are returned first, so that the
+ * Service never lacks endpoints between writes.
  */
 function preferLocal(copies: readonly SliceCopy[], cluster: string): SliceCopy[] {
   const isLocal = ({ labels }: SliceCopy) => labels[sourceClusterLabel] === cluster;
@@ -217,8 +219,8 @@ interface ImportState {
 }
 
 /**
- * A ServiceImport that somebody else has made, as in Karmada's tutorials, only gets its address, its status and the hub's label: its author may
- * apply it again at any time.
+ * Plans the ServiceImport's writes. A user-created import, as in Karmada's tutorials, gets only its IP, status and the
+ * hub's label, because the user may reapply it at any time.
  */
 function serviceImportWrites(
   { namespace, name, serviceImport: old, hubId }: Importer,

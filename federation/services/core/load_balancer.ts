@@ -5,11 +5,11 @@ import type { Write } from "./writes.ts";
 
 export interface HubService extends ServiceName {
   readonly service: Readonly<Service> | undefined;
-  /** The copies that exist. */
+  /** The existing copies of the members' EndpointSlices. */
   readonly slices: readonly Readonly<EndpointSlice>[];
 }
 
-/** Gives a Service of type LoadBalancer on the hub the TCP endpoints that the Service of its name has in the members. */
+/** Plans EndpointSlices for a LoadBalancer Service on the hub, from the TCP endpoints of its namesakes in members. */
 export function planLoadBalancer(
   { namespace, name, service, slices }: HubService,
   sources: readonly Source[],

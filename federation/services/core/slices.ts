@@ -21,13 +21,13 @@ export interface SliceCopy {
 export interface CopyTarget {
   readonly serviceName: string;
   readonly ports: readonly ImportedPort[];
-  /** The member that it is in, or null for the hub. */
+  /** The member that contains the Service, or null for the hub. */
   readonly cluster: string | null;
   /** Whether its clients share the machine's loopback with the pods of `--runtime process`. */
   readonly isOnLoopback: boolean;
 }
 
-/** Simulated pods have these addresses, which may be somebody else's on a real network. */
+/** The addresses of simulated pods. They are never copied, since they may belong to other hosts on a real network. */
 const simulatedCidr = "100.64.0.0/10";
 const loopbackCidr = "127.0.0.0/8";
 
@@ -35,7 +35,7 @@ export function shortHash(text: string): string {
   return crc32c(utf8(text)).toString(16).padStart(8, "0");
 }
 
-/** One copy of each of a member's slices, with the ports that the target has under the same number. */
+/** Copies each of a member's slices, keeping the ports whose number and protocol the target also has. */
 export function copySlices({ cluster, objects }: Source, target: CopyTarget): SliceCopy[] {
   const servicePorts = objects?.service?.spec?.ports ?? [];
   const labels = {
@@ -62,7 +62,7 @@ function isReachable({ addresses }: Endpoint, { isOnLoopback }: CopyTarget): boo
   return address !== undefined && !isIn(address, simulatedCidr) && (isOnLoopback || !isIn(address, loopbackCidr));
 }
 
-/** Node names, hints and pod references would be taken for those of the cluster that the copy is in. */
+/** Drops node names, hints and pod references, which would be misread as referring to the importing cluster. */
 function asRemote({ addresses, conditions, hostname, zone }: Endpoint): Endpoint {
   return omitUndefined({ addresses, conditions, hostname, zone });
 }
@@ -71,7 +71,7 @@ export function sourceOf(slice: Readonly<EndpointSlice>): string {
   return slice.metadata?.labels?.[sourceClusterLabel] ?? "";
 }
 
-/** The existing copies from members that are not live: unchanged, or with every endpoint withdrawn. */
+/** Returns the existing copies from members that are not live: unchanged if starting, marked not ready if silent. */
 export function retainedSlices(existing: readonly Readonly<EndpointSlice>[], sources: readonly Source[]): SliceCopy[] {
   return existing.flatMap((slice) => {
     const state = sources.find(({ cluster }) => cluster === sourceOf(slice))?.state;
@@ -83,7 +83,7 @@ export function retainedSlices(existing: readonly Readonly<EndpointSlice>[], sou
   });
 }
 
-/** Writes the slices in their order, and then deletes the others. */
+/** Plans writes for the wanted slices in order, followed by deletions of the rest. */
 export function sliceWrites(
   namespace: string,
   existing: readonly Readonly<EndpointSlice>[],

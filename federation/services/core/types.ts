@@ -5,11 +5,11 @@ import type { ServiceExport } from "../../../api/multicluster.ts";
 export interface Source {
   readonly cluster: string;
   /**
-   * `live`: its objects are current. `silent`: it does not answer, so its endpoints are withdrawn. `starting`: this
-   * process has not read it yet, so whatever was imported from it stays as it is.
+   * `live`: its objects are current. `silent`: it is unresponsive, so its endpoints are marked not ready. `starting`:
+   * this process has not read it yet, so its existing imports are left unchanged.
    */
   readonly state: "live" | "silent" | "starting";
-  /** The last that was seen, also of a silent member; null if it has never been read. */
+  /** The last known objects, kept while the member is unresponsive; null if it has never been read. */
   readonly objects: SourceObjects | null;
 }
 

@@ -8,7 +8,7 @@ export type Kind = "Service" | "EndpointSlice" | "ServiceImport" | "ServiceExpor
 export interface Write {
   readonly verb: "create" | "update" | "updateStatus" | "delete";
   readonly kind: Kind;
-  /** Unless it is created, it has the resourceVersion that the decision was based on. */
+  /** Except for a create, this carries the resourceVersion that the plan was based on. */
   readonly object: Readonly<KubeObject>;
 }
 

@@ -3,7 +3,7 @@ import type { Claim } from "./inventory.ts";
 import type { Choice } from "./search.ts";
 import { concerns } from "./requests.ts";
 
-/** A claim's `status.allocation`. @param all for all claims of the pod */
+/** Builds a claim's `status.allocation`. @param all the device choices for all of the pod's claims */
 export function allocationOf(claim: Claim, all: readonly Choice[], nodeName: string): AllocationResult {
   const choices = all.filter(({ subrequest }) => subrequest.claim === claim);
   const subrequests = [...new Set(choices.map(({ subrequest }) => subrequest))];
@@ -29,7 +29,7 @@ function resultOf(
 ): DeviceRequestAllocationResult {
   const { adminAccess, tolerations, claim } = subrequest;
   const { bindingConditions, bindingFailureConditions } = device;
-  // As unique as the claim's uid, and the same when the decision is made again.
+  // Derive the share ID from the claim's UID, so that it is unique and the same on a retry.
   const shareID = `${claim.metadata?.uid?.slice(0, -2)}${index.toString(16).padStart(2, "0")}`;
   return {
     request: subrequest.name,
@@ -44,7 +44,7 @@ function resultOf(
   };
 }
 
-/** Where all of the devices can be used; null: everywhere. A device's selector has one term. */
+/** Returns the term for nodes that can use all the devices, or null for any node. Each device has at most one term. */
 function termOf(choices: readonly Choice[], nodeName: string): NodeSelectorTerm | null {
   if (choices.some(({ offer }) => offer.reach.nodeName || offer.device.bindsToNode)) {
     return { matchFields: [{ key: "metadata.name", operator: "In", values: [nodeName] }] };

@@ -12,7 +12,7 @@ function nanos(text = "0"): bigint {
   return parseQuantity(text).nanos;
 }
 
-/** A name without a domain has the driver's. */
+/** Looks up an attribute or capacity by name. Names without a domain default to the driver's domain. */
 export function named<T>(
   { slice }: AvailableDevice,
   values: Readonly<Record<string, T>> = {},
@@ -57,7 +57,7 @@ export function holdsAll({ device }: AvailableDevice, shares: readonly Amounts[]
   );
 }
 
-/** Whether the counters that the device draws on are enough for it beside the devices in use. */
+/** Returns whether the pool's shared counters can cover this device in addition to those in use. */
 export function countersSuffice(offer: AvailableDevice, isUsed: (other: AvailableDevice) => boolean): boolean {
   const { device: { consumesCounters = [] }, pool } = offer;
   if (consumesCounters.length === 0) return true;

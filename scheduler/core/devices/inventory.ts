@@ -12,13 +12,13 @@ import { deviceId } from "../../../api/resource_claims.ts";
 
 export type Claim = Readonly<ResourceV1ResourceClaim>;
 
-/** The newest slices of one pool of one driver. */
+/** The latest generation of ResourceSlices in one driver's pool. */
 export interface Pool {
   /** `driver/pool`. */
   readonly id: string;
   readonly slices: readonly Readonly<ResourceSliceSpec>[];
   readonly offers: readonly AvailableDevice[];
-  /** False while its driver is publishing it: nothing is taken from it then. */
+  /** False while the driver is still publishing slices. No devices are allocated from an incomplete pool. */
   readonly isWhole: boolean;
 }
 
@@ -28,7 +28,7 @@ export interface AvailableDevice {
   readonly device: Readonly<Device>;
   readonly slice: Readonly<ResourceSliceSpec>;
   readonly pool: Pool;
-  /** From which nodes it can be used. */
+  /** The nodes from which the device can be used. */
   readonly reach: Pick<Device, "nodeName" | "nodeSelector" | "allNodes">;
 }
 
@@ -37,7 +37,7 @@ export function reaches({ nodeName, nodeSelector, allNodes }: AvailableDevice["r
   return nodeSelector === undefined ? allNodes === true : matchesNodeSelector(nodeSelector, node);
 }
 
-/** Sets by a key; an empty one is gone. */
+/** A multimap that removes a key when its set becomes empty. */
 class Groups<T> {
   readonly #byKey = new Map<string, Set<T>>();
 
@@ -52,18 +52,18 @@ class Groups<T> {
   }
 }
 
-/** The devices and their holders, according to the API or to a decision that is still on its way there. */
+/** Tracks devices and their allocations, both those in the API and those decided but not yet written. */
 export class Inventory {
   readonly #slicesOfPool = new Groups<Readonly<ResourceSlice>>();
-  /** Under "" those that name no node. */
+  /** Slices without a node name are stored under "". */
   readonly #slicesOfNode = new Groups<Readonly<ResourceSlice>>();
   readonly #pools = new Map<string, Pool>();
-  /** Both by the claim's uid. */
+  /** Both maps are keyed by claim UID. */
   readonly #written = new Map<string, AllocationResult>();
   readonly #promised = new Map<string, { readonly allocation: AllocationResult; pods: number }>();
   readonly #uses = new Groups<DeviceRequestAllocationResult>();
 
-  /** @param sign -1 with the very object that was recorded with 1 */
+  /** Adds (1) or removes (-1) a slice. Removal must pass the same object that was added. */
   recordSlice(slice: Readonly<ResourceSlice>, sign: 1 | -1): void {
     this.#slicesOfPool.record(poolIdOf(slice), slice, sign);
     this.#slicesOfNode.record(slice.spec.nodeName ?? "", slice, sign);
@@ -76,7 +76,9 @@ export class Inventory {
     this.#change(claim, (uid) => sign === 1 ? this.#written.set(uid, allocation) : this.#written.delete(uid));
   }
 
-  /** Keeps the devices for the claim. Pods that share it each do so. @returns what ends that */
+  /**
+   * Reserves an allocation until it is written, counting each pod that shares the claim. @returns a release function
+   */
   promise(claim: Claim, allocation: AllocationResult): () => void {
     const promise = this.#promised.get(claim.metadata?.uid ?? "") ?? { allocation, pods: 0 };
     promise.pods++;
@@ -92,7 +94,7 @@ export class Inventory {
     return this.#promised.has(uid);
   }
 
-  /** Without those by administrators, which take nothing away. */
+  /** Returns a device's allocations, excluding admin access, which consumes nothing. */
   usesOf({ id }: AvailableDevice): readonly DeviceRequestAllocationResult[] {
     return this.#uses.of(id);
   }

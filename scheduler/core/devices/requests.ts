@@ -2,14 +2,14 @@ import type { DeviceClass, ExactDeviceRequest, Pod } from "../../../api/gen/type
 import { controllerOf } from "../../../api/pods.ts";
 import type { AvailableDevice, Claim, Inventory } from "./inventory.ts";
 
-/** Whether a CEL expression holds for a device, or why that cannot be told. */
+/** Evaluates a CEL selector for a device. Returns an error message if evaluation fails. */
 export type Selects = (expression: string, offer: AvailableDevice) => boolean | string;
 
 export interface DeviceSources {
   readonly claims: { get(key: string): Claim | undefined };
   readonly classes: { get(name: string): Readonly<DeviceClass> | undefined };
   readonly inventory: Inventory;
-  /** Null until CEL is loaded, which a cluster without claims is spared. */
+  /** Null until CEL is loaded, which happens only if the cluster has claims. */
   readonly selects: Selects | null;
 }
 
@@ -48,7 +48,7 @@ export function claimsOf({ metadata, spec, status }: Readonly<Pod>, { claims }: 
   return [...found];
 }
 
-/** The subrequests of each request of the claims, in order of preference; or an error message. */
+/** Returns the subrequests of each of the claims' requests in order of preference, or an error message. */
 export function deviceRequestsOf(claims: readonly Claim[], { classes }: DeviceSources): Subrequest[][] | string {
   const deviceRequests: Subrequest[][] = [];
   for (const claim of claims) {

@@ -6,19 +6,19 @@ import { type Amounts, consumption, countersSuffice, holdsAll, named } from "./a
 import { type AvailableDevice, type Pool, reaches } from "./inventory.ts";
 import { concerns, type DeviceSources, type Subrequest } from "./requests.ts";
 
-/** A device for a request. */
+/** A device chosen for a subrequest. */
 export interface Choice {
   readonly subrequest: Subrequest;
   readonly offer: AvailableDevice;
   readonly consumes: Amounts;
 }
 
-/** The API accepts this many devices in one allocation. */
+/** The API's limit on devices in one allocation. */
 const devicesOfClaimMax = 32;
 
 /**
- * Finds devices for all requests of one pod together, node by node: depth first, taking back what leads nowhere. The
- * problem is hard, so steps are counted: a few for each node, and a reserve for all of them. @see KEP-4381
+ * Allocates devices for all of a pod's requests on a node by backtracking search. The search can be exponential, so it
+ * has a step budget: one shared across all nodes, plus a small minimum for each node. @see KEP-4381
  */
 export class DeviceSearch {
   readonly #deviceRequests: readonly (readonly Subrequest[])[];
@@ -33,7 +33,7 @@ export class DeviceSearch {
     this.#sources = sources;
   }
 
-  /** @returns or why there are none */
+  /** Returns an allocation for the node, or a message that explains why there is none. */
   on(node: Readonly<Node>): readonly Choice[] | string {
     const pools = this.#sources.inventory.poolsNear(node);
     this.#steps = Math.max(this.#steps, limits.deviceStepsPerNode);
@@ -61,7 +61,7 @@ export class DeviceSearch {
       if (isTolerated(choice) && this.#isFree(choice)) found.push(choice);
       else if (wantsAll) return [];
     }
-    // Devices that are ready at once come first.
+    // Prefer devices without binding conditions, which are ready immediately.
     const waits = ({ offer }: Choice) => offer.device.bindingConditions?.length ? 1 : 0;
     return found.sort((a, b) => waits(a) - waits(b));
   }
@@ -74,7 +74,7 @@ export class DeviceSearch {
     });
   }
 
-  /** Whether this request and all after it get their devices. */
+  /** Tries to allocate devices for this request and all later ones. */
   #serve(requestIndex: number): boolean {
     return this.#deviceRequests[requestIndex]?.some((subrequest) => {
       const candidates = this.#candidates.get(subrequest) ?? [];
