@@ -1,5 +1,5 @@
 /**
- * A cron schedule in robfig/cron v3 syntax: five fields with lists, ranges, steps and names, or a descriptor such as
+ * Parses schedules in robfig/cron v3 syntax: five fields with lists, ranges, steps and names, or a descriptor such as
  * `@hourly` or `@every 90s`. It matches local time, so across a daylight saving change nothing runs in a skipped hour,
  * and everything runs twice in a repeated hour.
  */

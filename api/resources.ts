@@ -1,6 +1,6 @@
 /**
- * The resources that are served: what discovery says, what keys and paths are made of. Small on purpose, so that
- * kubelet and proxy need not load schemas. Field types, required and formats live in `api/gen/`.
+ * Describes the served resources, for discovery, storage keys and URL paths. It is kept small so that the kubelet and
+ * the proxy need not load schemas. Field types, required fields and formats are in `api/gen/`.
  * @example
  * ```ts
  * import type { RestClient } from "sauropod/client";
@@ -34,7 +34,7 @@ export interface ResourceInfo {
 type More = Partial<Pick<ResourceInfo, "namespaced" | "shortNames" | "categories" | "subresources">>;
 
 /**
- * @param resource the plural @param more by default it is namespaced, and has nothing else
+ * @param resource the plural @param more defaults to namespaced, with no short names, categories or subresources
  * @example
  * ```ts
  * const widgets = defineResource("example.com", "v1", "Widget", "widgets", { subresources: ["status"] });
@@ -362,7 +362,7 @@ export function withReviews(stored: readonly ResourceInfo[]): ResourceInfo[] {
 export const preferred: readonly ResourceInfo[] = resources.filter((info) => info !== firstHorizontalPodAutoscalers);
 
 /**
- * Whether it is a question that is answered rather than an object that is kept.
+ * Returns whether the resource is a review, which returns a result and is never stored.
  * @example
  * ```ts
  * isReview(tokenReviews); // true
@@ -373,7 +373,7 @@ export function isReview(info: ResourceInfo): boolean {
 }
 
 /**
- * `v1` or `apps/v1`.
+ * Returns a resource's apiVersion, such as `v1` or `apps/v1`.
  * @example
  * ```ts
  * apiVersionOf(deployments); // "apps/v1"

@@ -64,7 +64,7 @@ export interface GroupKind {
 }
 
 /**
- * A failed request: carries the Status that the client gets. Made by the constructors below, or from an answer.
+ * A failed request, with the Status that the client receives. Created by the functions below, or from a response.
  * @example
  * ```ts
  * declare const request: Promise<unknown>;

@@ -1,4 +1,4 @@
-/** Starts an executor for each Ready member, with its own queue and informers, so that slow members delay no others. */
+/** Applies each member's Works. Every member has its own queue and informers, so a slow one delays no others. */
 import { clone, equalJson } from "../api/json_value.ts";
 import { isDeleted } from "../api/meta.ts";
 import { apiVersionOf, defineResource, namespaces, type ResourceInfo } from "../api/resources.ts";

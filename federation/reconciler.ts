@@ -1,4 +1,4 @@
-/** A template being reconciled, with its binding, Works and policy. */
+/** Reconciles one template: selects its policy, then writes its binding, its Works and its status. */
 import { isDeleted } from "../api/meta.ts";
 import { utf8 } from "../base/bytes.ts";
 import { crc32c } from "../base/crc32c.ts";

@@ -1,4 +1,4 @@
-/** The CEL of DeviceClasses and ResourceClaims. Imported when the first claim is seen. */
+/** Evaluates the CEL selectors of DeviceClasses and ResourceClaims. Imported when the first claim is seen. */
 import { Budget } from "../api/cel/budget.ts";
 import { evaluate, scopeOf } from "../api/cel/evaluate.ts";
 import { Expressions } from "../api/cel/expressions.ts";
@@ -12,7 +12,7 @@ import * as limits from "./limits.ts";
 /** Upstream's CELSelectorExpressionMaxCost. */
 const costMax = 1_000_000;
 
-/** A domain that a device knows nothing of is empty, so that an expression can ask what is in it. */
+/** Returns an empty map for unknown domains, so that expressions can test for attributes without an error. */
 class Domains extends Map<Key, Map<Key, Value>> {
   override get(domain: Key): Map<Key, Value> {
     return super.get(domain) ?? new Map();

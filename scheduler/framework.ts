@@ -19,7 +19,7 @@ import type { SchedulerDeps } from "./types.ts";
 
 export interface FrameworkDeps extends SchedulerDeps {
   readonly sources: Sources;
-  /** A user's plugin is another one, or off. */
+  /** Called when a user plugin is reloaded or disabled. */
   readonly onPluginChange: () => void;
 }
 
@@ -32,11 +32,11 @@ export class Framework {
   readonly loadedPlugins: readonly LoadedPlugin[];
   readonly extenders: Extenders | null;
   readonly binders: readonly BindPlugin[];
-  /** The user's plugins have been loaded, or have failed to. */
+  /** Resolves when all user plugins have loaded or failed to load. */
   readonly loaded: Promise<unknown>;
   readonly #stop = new AbortController();
 
-  /** @param listed in the place of the usual plugins */
+  /** @param listed plugins that replace the default ones */
   constructor(settings: ProfileSettings, listed: readonly Plugin[] | undefined, deps: FrameworkDeps) {
     const { schedulerName: name, userPlugins = [], extenders = [] } = settings;
     const { client, clock, log, sources: { listers, caughtUp }, onPluginChange } = deps;
@@ -61,7 +61,7 @@ export class Framework {
             "PluginFailed",
             message.slice(0, limits.maxEventMessage),
           );
-          queueMicrotask(onPluginChange); // The queue may be the one that asked.
+          queueMicrotask(onPluginChange); // deferred, since the queue may be the caller
         },
       })
     );

@@ -1,56 +1,53 @@
-/** Binds under way at once; scheduling pauses at this number. Two batches of them, as the client sends them. */
+/** Scheduling pauses at this many concurrent binds, which is two of the client's batches. */
 export const maxConcurrentBinds = 256;
-/** How long the scheduler may decide without letting other work of its event loop run, milliseconds. */
+/** How long the scheduling loop runs before yielding to the event loop. */
 export const sliceMs = 8;
-/**
- * How long an apiserver may gather changes for a standby, which has no use for them yet. A new leader catches up before
- * it decides.
- */
+/** How long an apiserver may batch watch events for a standby. A new leader catches up before it schedules. */
 export const standbyGatherMs = 250;
-/** Events that follow one another wait this long, to be written together. */
+/** How long consecutive Events are batched before being written. */
 export const eventGatherMs = 100;
-/** A preemption makes an Event for each victim, faster than they are written: a wave on 5,000 nodes makes 25,000. */
+/** The Event queue must absorb mass preemption, which emits one Event per victim: 25,000 on 5,000 nodes. */
 export const maxQueuedEvents = 65_536;
-/** How long a scheduler that stops waits for its last Events to be written. */
+/** How long a stopping scheduler waits for its last Events to be written. */
 export const eventFlushMs = 250;
 /** Decisions kept for `cluster why`. */
 export const maxDecisions = 1000;
-/** Nodes named in one decision record: the best ones of a success, the first ones by name of a failure. */
+/** The number of nodes in a decision record: the best on success, or the first by name on failure. */
 export const maxDecisionNodes = 5;
-/** Pod signatures (tolerations, selectors, affinity) whose per-node answers are kept ready in columns. */
+/** The number of pod signatures (tolerations, selectors, affinity) whose per-node results are cached. */
 export const maxSignatures = 32;
-/** An Event's message, characters; the API refuses longer ones. */
+/** The maximum length of an Event's message. The API rejects longer ones. */
 export const maxEventMessage = 1024;
 
-/** Backoff of a pod that could not be scheduled: doubled each time, as kube-scheduler's podInitialBackoffSeconds. */
+/** The initial backoff of an unschedulable pod, which doubles each time (upstream's podInitialBackoffSeconds). */
 export const initialBackoffMs = 1_000;
 export const maxBackoffMs = 10_000;
-/** A pod that no event has helped for so long is tried again nevertheless. */
+/** An unschedulable pod is retried after this long even if no event wakes it. */
 export const maxUnschedulableMs = 5 * 60_000;
-/** How often those are looked for. */
+/** The interval between checks for pods that have exceeded `maxUnschedulableMs`. */
 export const leftoverPeriodMs = 30_000;
-/** Tries of one PATCH of a pod's condition; the next failed attempt writes it anyway. */
+/** The maximum attempts to patch a pod's condition. The next failed scheduling attempt writes it again anyway. */
 export const maxConditionTries = 3;
-/** Condition patches under way at once. Beyond it, they wait, the newest of each pod. */
+/** The maximum number of concurrent condition patches. Further ones are queued, keeping only each pod's latest. */
 export const maxConcurrentPatches = 32;
-/** Pending pods named by {@linkcode Scheduler.queue}. */
+/** The maximum number of pods returned by {@linkcode Scheduler.queue}. */
 export const maxListedPods = 1000;
-/** How long a pod's claims may take to get their volumes; it is tried again then. */
+/** The timeout for binding a pod's claims, after which the pod is retried. */
 export const volumeBindMs = 60_000;
-/** A bind that waits checks less often the longer it takes, but at least at this interval. */
+/** The maximum polling interval of a waiting bind, which polls less often the longer it waits. */
 export const lookMaxMs = 250;
-/** How long devices may take to say that a pod can be bound (upstream's bindingTimeout). */
+/** The timeout for devices' binding conditions (upstream's bindingTimeout). */
 export const deviceBindMs = 600_000;
-/** Devices tried in the search for a pod's claims: so many on all nodes together, and after that so many on each. */
+/** The device search's step budget: a total for all nodes, and a per-node minimum once that is spent. */
 export const deviceStepsPerPod = 100_000;
 export const deviceStepsPerNode = 200;
-/** CEL expressions whose answers are kept, device by device. */
+/** The number of CEL selectors whose per-device results are cached. */
 export const maxDeviceSelectors = 256;
-/** Tries of one change to a ResourceClaim: each of the pods that share it may come in between. */
+/** The maximum attempts to update a ResourceClaim. It is high because every pod that shares it can cause a conflict. */
 export const maxClaimTries = 300;
-/** How long a user's plugin may hold the scheduler up at one point, for all nodes together. */
+/** The time limit for one call of a user plugin's extension point, across all nodes. */
 export const pluginCallMs = 1_000;
-/** How long it may keep a pod waiting at one point of the binding (upstream's bound for Permit). */
+/** The timeout for a user plugin's binding hook (upstream's limit for Permit). */
 export const pluginWaitMs = 15 * 60_000;
-/** A pod that waits for its volumes, devices or permit for longer gets a `nominatedNodeName`. */
+/** A pod that waits longer than this for volumes, devices or a permit gets a `nominatedNodeName`. */
 export const nominateAfterMs = 1_000;

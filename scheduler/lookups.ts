@@ -35,25 +35,25 @@ export interface Source<T extends KubeObject> extends Lister<T> {
   subscribe(handlers: InformerHandlers<T>): void;
 }
 
-/** Makes the source of one kind: an informer, or a piece of history that is played. */
+/** Opens the source for one kind: an informer, or recorded history during a replay. */
 export type Open = <T extends KubeObject>(info: resources.ResourceInfo, options?: InformerOptions<T>) => Source<T>;
 
 export interface LookupOptions {
-  /** Pods and nodes with all that they say: nobody knows what users' plugins and extenders read. */
+  /** Keeps pods and nodes untrimmed, since user plugins and extenders may read any field. */
   readonly whole?: boolean;
   readonly podGroups?: boolean;
 }
 
-/** All that the scheduler knows of the cluster. */
+/** All the cluster state that the scheduler reads. */
 export interface Lookups {
   readonly nodes: Source<Node>;
-  /** Index `claim`: those without a node, by their ResourceClaims. */
+  /** The `claim` index lists unscheduled pods by ResourceClaim. */
   readonly pods: Source<Pod>;
   readonly namespaces: Source<Namespace>;
   readonly storage: readonly Source<KubeObject>[];
   readonly devices: Pick<ReturnType<typeof openDevices>, "claims" | "classes" | "slices">;
   readonly groups: Source<V1alpha2PodGroup> | null;
-  /** Some time after the first ResourceClaim. */
+  /** Resolves when CEL is loaded, which starts when the first ResourceClaim is seen. */
   readonly selectorsLoaded: Promise<void>;
   readonly listers: Listers;
 }
@@ -161,7 +161,7 @@ function openDevices(inform: Open) {
 }
 
 function keepBook<T extends KubeObject>(source: Source<T>, record: (object: Readonly<T>, sign: 1 | -1) => void): void {
-  // A deletion may come with another version than the one that was recorded.
+  // A delete event may carry a different version of the object, so remember the one that was recorded.
   const recorded = new Map<string, Readonly<T>>();
   const deleted = (object: T) => {
     const before = recorded.get(keyOf(object));

@@ -6,14 +6,14 @@ import type { IncomingCounts, QueueName } from "./core/queue.ts";
 export type AttemptResult = "scheduled" | "unschedulable" | "error";
 
 export interface SchedulerMetrics {
-  /** @param seconds of the decision, and of the bind when there was one */
+  /** @param seconds the duration of the decision, plus that of the bind if there was one */
   attempt(result: AttemptResult, seconds: number): void;
   preemption(victims: number): void;
   algorithm(seconds: number): void;
   filtered(seconds: number): void;
   scored(seconds: number): void;
   bound(ok: boolean, seconds: number): void;
-  /** A pod got its node. @param seconds since it was first tried */
+  /** Records a scheduled pod. @param seconds the time since its first attempt */
   scheduled(attempts: number, seconds: number): void;
 }
 
@@ -25,14 +25,14 @@ export interface SchedulerState {
 }
 
 const places = ["active", "backoff", "unschedulable", "gated"] as const;
-/** Upstream's bounds from a millisecond on, and finer ones below: a decision takes microseconds here. */
+/** Upstream's buckets from 1 ms, plus finer ones below, since a decision takes microseconds here. */
 const algorithmBuckets = exponentialBuckets(0.001 / 64, 2, 15 + 6);
-/** Upstream counts this many attempts and more together. */
+/** Upstream groups this many attempts or more under one label. */
 const manyAttempts = 15;
 
 /**
- * kube-scheduler's metrics, by its names, labels and bounds. Nothing is allocated for an observation: every series is
- * bound to its labels here.
+ * Registers kube-scheduler's metrics, with the same names, labels and buckets. Labels are bound up front, so that
+ * observations allocate nothing.
  */
 export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMetrics {
   const name = (rest: string) => `scheduler_${rest}`;

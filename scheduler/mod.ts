@@ -1,4 +1,4 @@
-/** The scheduler: gives pods their nodes. */
+/** The scheduler, which assigns pods to nodes. */
 export { startScheduler } from "./scheduler.ts";
 export type { Scheduler, SchedulerConfig, SchedulerDeps, SchedulingTiming, Why } from "./types.ts";
 export type { DecisionRecord, NodeVerdict } from "./core/decision.ts";

@@ -5,7 +5,7 @@ import type { Clock } from "../platform/mod.ts";
 import type { PodInfo } from "./core/node_info.ts";
 import { type PostFilterResult, preemptionReason } from "./core/plugin.ts";
 
-/** Tells victims why, and deletes them with their own grace. Rejects when one may still be there. */
+/** Sets DisruptionTarget on each victim and deletes it with its own grace period. Rejects if any deletion fails. */
 export async function evictVictims(
   preemptor: PodInfo,
   { node, victims }: PostFilterResult & { kind: "preempt" },
@@ -32,7 +32,7 @@ export async function evictVictims(
           `Preempted by pod ${preemptor.uid} on node ${node}`,
         );
       } catch (error) {
-        // Gone, or made anew under its name.
+        // Ignore victims that were already deleted or recreated.
         if (!isNotFound(error) && !isConflict(error)) throw error;
       }
     }),

@@ -10,7 +10,7 @@ import type { Platform } from "../platform/mod.ts";
 import type { PodInfo } from "./core/node_info.ts";
 import * as limits from "./limits.ts";
 
-/** Tells users what became of a pod: Events, and the PodScheduled condition. */
+/** Reports scheduling results through Events and the PodScheduled condition. */
 export interface Reporter {
   scheduled(info: PodInfo, nodeName: string): void;
   /**
@@ -18,17 +18,17 @@ export interface Reporter {
    * @param nominated the node on which pods are being preempted for it
    */
   failed(info: PodInfo, reason: "Unschedulable" | "SchedulerError", message: string, nominated?: string): void;
-  /** Whether enough of its pods have nodes. Once they had, that stands. */
+  /** Updates a PodGroup's scheduled condition. Once it is true, it stays true. */
   group(group: Readonly<V1alpha2PodGroup>, isScheduled: boolean): void;
-  /** The pod has a node: that it had none must not be written after its binding. @returns what is under way, if anything */
+  /** Cancels a pod's queued failure report, which must not follow its bind. @returns the patch in flight, if any */
   withdraw(uid: string): Promise<unknown> | undefined;
-  /** Resolves when no PATCH is under way. */
+  /** Resolves when no patch is in flight. */
   idle(): Promise<void>;
 }
 
 export interface ReporterDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly client: RestClient;
-  /** Each profile speaks in its own name. */
+  /** Returns the Event recorder of the pod's profile. */
   readonly recorderOf: (info: PodInfo) => EventRecorder;
   readonly stop: AbortSignal;
 }
@@ -49,7 +49,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
         await deps.client.patch(info, target, "strategic", body);
         return true;
       } catch (error) {
-        // Gone, or made anew under its name: nobody is left to tell.
+        // The object was deleted or recreated, or the scheduler is stopping, so give up.
         if (isNotFound(error) || isConflict(error) || deps.stop.aborted) return false;
         if (tries === limits.maxConditionTries) {
           deps.log.warn(`Cannot write the condition of a ${info.kind}`, { namespace, name, error: String(error) });
@@ -69,7 +69,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
     const unchanged = before?.status === "False" && before.reason === reason && before.message === message &&
       (info.pod.status?.nominatedNodeName ?? "") === nominated;
     if (unchanged && !patching.has(info.uid) && !sent.has(info.pod)) return void waiting.delete(info.uid);
-    // The informer has yet to show this write.
+    // Skip a repeat of a write that the informer has not seen yet.
     const verdict = [reason, message, nominated].join();
     if (sent.get(info.pod) === verdict) return;
     sent.set(info.pod, verdict);

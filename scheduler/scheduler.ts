@@ -17,14 +17,14 @@ import { createSources, type Sources } from "./sources.ts";
 import type { Scheduler, SchedulerConfig, SchedulerDeps, Why } from "./types.ts";
 
 /**
- * Starts a candidate: its informers run from the beginning, so that a standby that becomes leader can decide at once.
- * `ready` when it knows all nodes and pods, whether it leads or not.
+ * Starts a scheduler. Its informers run even on standby, so that it can schedule as soon as it is elected. `ready`
+ * resolves when they have synced, whether or not it is the leader.
  */
 export function startScheduler(config: SchedulerConfig, deps: SchedulerDeps): Scheduler {
-  return new Shell(config, deps);
+  return new SchedulerProcess(config, deps);
 }
 
-class Shell implements Scheduler {
+class SchedulerProcess implements Scheduler {
   readonly ready: Promise<void>;
   readonly #config: SchedulerConfig;
   readonly #deps: SchedulerDeps;
@@ -36,7 +36,7 @@ class Shell implements Scheduler {
   readonly #election: LeaderElection;
   readonly #stop = new AbortController();
   #leading = false;
-  /** The scheduler's leadership, set once it has seen all earlier writes. */
+  /** The current leadership term's signal, set once the caches have caught up with all earlier writes. */
   #current: AbortSignal | null = null;
   #isSynced = false;
   #kicked = false;
@@ -79,7 +79,7 @@ class Shell implements Scheduler {
 
   async #learn(): Promise<void> {
     for (const informer of this.#sources.all) informer.start();
-    // Users' plugins gate and sort, so no pod is queued before they are there. Informers tell late subscribers all.
+    // User plugins gate and sort pods, so load them before subscribing. Informers replay objects to late subscribers.
     await Promise.all(this.#frameworks.map(({ loaded }) => loaded));
     followChanges(this.#sources, { view: this.#view, queue: this.#queue }, (change) => {
       change(this.#now());
@@ -90,7 +90,7 @@ class Shell implements Scheduler {
     this.#kick();
   }
 
-  /** The first one, for a pod that another scheduler has placed. */
+  /** Returns a pod's framework, falling back to the first for pods of other schedulers. */
   #frameworkOf({ spec }: Readonly<Pod>): Framework {
     return this.#frameworks.find(({ profile }) => profile.name === spec?.schedulerName) ??
       must(this.#frameworks[0], "there is a profile");
@@ -153,7 +153,7 @@ class Shell implements Scheduler {
     const { electionClient = this.#deps.client } = this.#deps;
     return runLeaderElection({
       namespace: "kube-system",
-      // A second scheduler beside the default one leads on its own.
+      // A non-default scheduler uses its own Lease, so that it is elected independently.
       name: schedulerName === "default-scheduler" ? "kube-scheduler" : schedulerName,
       identity,
       ...timers,
@@ -162,7 +162,7 @@ class Shell implements Scheduler {
         void this.#catchUp(leadership);
       },
       onStoppedLeading: () => {
-        // Binds under way run to their end: each is conditional on the pod's uid and on its having no node.
+        // Running binds can safely finish: each is conditional on the pod's UID and on its being unbound.
         this.#leading = false;
         this.#current = null;
         for (const informer of this.#sources.busy) informer.pace(limits.standbyGatherMs);
@@ -170,17 +170,14 @@ class Shell implements Scheduler {
     }, { ...this.#deps, client: electionClient });
   }
 
-  /**
-   * The last leader's bindings may still be on their way to a standby, and those resources must not be given away
-   * twice.
-   */
+  /** Syncs the caches before scheduling, so that resources used by the last leader's binds are not assigned twice. */
   async #catchUp(leadership: AbortSignal): Promise<void> {
     const { caughtUp, busy } = this.#sources;
     for (const informer of busy) informer.pace(0);
     try {
       await caughtUp();
     } catch (error) {
-      // The API server holds a bind to nothing but the pod: as good as a scheduler that is alone and late.
+      // Proceed anyway: the apiserver never checks node capacity on bind, so this is no worse than a lagging cache.
       this.#deps.log.warn("Cannot confirm that the pod cache is current", { error: String(error) });
     }
     if (leadership.aborted || !this.#leading) return;
@@ -188,7 +185,7 @@ class Shell implements Scheduler {
     this.#kick();
   }
 
-  /** Runs once the current turn is over, so that the changes of one turn are looked at together. */
+  /** Schedules the loop as a microtask, so that a burst of changes is handled in one run. */
   #kick(): void {
     if (this.#kicked) return;
     this.#kicked = true;
@@ -211,7 +208,7 @@ class Shell implements Scheduler {
     if (next !== null && this.#current) this.#later(Math.max(0, next - this.#now()));
   }
 
-  /** Kicks after `delayMs`, instead of whatever was planned. */
+  /** Runs the loop after `delayMs`, replacing any pending timer. */
   #later(delayMs: number): void {
     this.#wake?.cancel();
     this.#wake = this.#deps.timers.schedule(delayMs, () => this.#kick());

@@ -2,7 +2,7 @@ import type { Node, Pod } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { disksOf } from "./core/volumes.ts";
 
-/** Drops what scheduling does not read: of 50,000 pods, most of the memory. */
+/** Drops the pod fields that scheduling does not read, which saves most of the memory at 50,000 pods. */
 export function slimPod(pod: Pod): Pod {
   const { managedFields: _managed, annotations: _annotations, ...metadata } = pod.metadata ?? {};
   const { phase, conditions, startTime, nominatedNodeName, resourceClaimStatuses } = pod.status ?? {};

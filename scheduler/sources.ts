@@ -3,16 +3,16 @@ import { createInformer, type Informer, type RestClient } from "../client/mod.ts
 import type { Platform } from "../platform/mod.ts";
 import { type LookupOptions, type Lookups, openLookups } from "./lookups.ts";
 
-/** The cluster as it is now, by informers. */
+/** The live cluster state, backed by informers. */
 export interface Sources extends Lookups {
   readonly all: readonly Informer<KubeObject>[];
-  /** The informers whose objects change all the time. A standby takes their changes in batches. */
+  /** The informers with frequent changes, which a standby receives in batches. */
   readonly busy: readonly Informer<KubeObject>[];
-  /** Resolves when all that says what is taken shows what had been written before. */
+  /** Resolves when the node, pod and ResourceClaim caches reflect all earlier writes. */
   caughtUp(): Promise<void>;
 }
 
-/** Not started yet. */
+/** Creates the informers without starting them. */
 export function createSources(
   deps: { readonly client: RestClient } & Pick<Platform, "clock" | "timers" | "random" | "log">,
   wants: LookupOptions = {},

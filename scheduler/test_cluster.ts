@@ -14,7 +14,7 @@ interface Bind {
   readonly nodeName: string;
 }
 
-/** A small cluster. `onBind` may fail a bind before (thrown) or after (returned) it was carried out. */
+/** Sets up a fake cluster. `onBind` can throw to fail a bind before the write, or return an error to fail it after. */
 export function setUp(onBind: (bind: Bind, tries: number) => Error | null = () => null) {
   const time = new VirtualTime();
   const api = createFakeApi({ clock: time.clock });

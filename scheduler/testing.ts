@@ -71,7 +71,7 @@ export function randomTaints(random: Prng): Taint[] {
   }));
 }
 
-/** Mostly ordinary; now and then zero, huge (beyond 2^53 / 100 bytes) or missing resources. */
+/** Generates a node that occasionally has zero, huge (beyond 2^53 / 100 bytes) or missing resources. */
 export function randomNode(random: Prng, name: string): Node {
   const odd = random.int(12);
   const allocatable: Record<string, string> = {
@@ -162,7 +162,7 @@ export function randomPod(random: Prng, name: string): Pod {
   return built;
 }
 
-/** The pod with a label, in one of two namespaces; now and then terminating, or with terms about other pods. */
+/** Adds a random label and namespace to a pod, and sometimes a deletion timestamp, affinity or spread constraints. */
 export function withRandomTerms(random: Prng, plain: Pod): Pod {
   const app = () => `app${random.int(3)}`;
   const some = <T>(oneIn: number, make: () => T) =>

@@ -1,4 +1,6 @@
-/** The scheduler's filters for a cluster that does not exist: what an autoscaler asks before it adds or removes a node. */
+/**
+ * Runs the scheduler's filters on a hypothetical cluster, for an autoscaler that considers adding or removing a node.
+ */
 import type { Node, Pod } from "../api/gen/types.ts";
 import { must } from "../base/assert.ts";
 import type { Component } from "../platform/mod.ts";
@@ -10,18 +12,20 @@ import { plugins } from "./plugins/mod.ts";
 import { profileOf, type ProfileSettings } from "./plugins/settings.ts";
 import { createSources } from "./sources.ts";
 
-/** Nodes and pods as the caller supposes them, among the cluster's real volumes, namespaces and the like. */
+/**
+ * A simulation with caller-supplied nodes and pods. Volumes, namespaces and other objects come from the real cluster.
+ */
 export interface Trial {
   setNode(node: Readonly<Node>): void;
   removeNode(name: string): void;
-  /** Moves the pod there; null: off its node. */
+  /** Moves the pod to a node, or removes it if `node` is null. */
   place(pod: Readonly<Pod>, node: string | null): void;
-  /** Why a pod that is not placed does not fit a node; empty where it does. Good until the next change. */
+  /** Returns a function that lists why an unplaced pod does not fit a node. It is valid until the next change. */
   filterRunner(pod: Readonly<Pod>): (node: string) => readonly string[];
 }
 
 export interface Trials extends Component {
-  /** Without nodes and pods. */
+  /** Starts a simulation with no nodes or pods. */
   begin(profiles?: readonly ProfileSettings[]): Trial;
 }
 

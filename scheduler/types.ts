@@ -8,17 +8,17 @@ import type { LoadedPluginState } from "./extension/loaded_plugin.ts";
 import type { ProfileSettings } from "./plugins/settings.ts";
 
 export interface SchedulerConfig {
-  /** Unique among the scheduler's candidates. */
+  /** This instance's unique identity for leader election. */
   readonly identity: string;
-  /** Only pods with this `spec.schedulerName` are seen. */
+  /** Only pods with this `spec.schedulerName` are scheduled. */
   readonly schedulerName: string;
-  /** For the choice among equally good nodes: same seed, same pod, same cluster, same node. */
+  /** The seed for breaking ties. The same seed, pod and cluster state always give the same node. */
   readonly seed: number;
   /** The plugins that filter and score, in order. The default is those of `plugins/mod.ts`. */
   readonly plugins?: readonly Plugin[];
-  /** In the place of those two: a `spec.schedulerName` each. The name above is then the Lease's alone. */
+  /** Overrides `plugins`, with one profile per `spec.schedulerName`. `schedulerName` then only names the Lease. */
   readonly profiles?: readonly ProfileSettings[] | undefined;
-  /** The API serves PodGroups, and their pods are scheduled together. */
+  /** Enables gang scheduling, which requires the PodGroup API. */
   readonly gangs?: boolean | undefined;
   readonly timers: {
     readonly leaseDurationMs: number;
@@ -26,26 +26,26 @@ export interface SchedulerConfig {
     readonly retryPeriodMs: number;
     readonly alignsRenewals?: boolean;
   };
-  /** Told of every pod that got its node. */
+  /** Called for each pod that is bound. */
   readonly onScheduled?: (timing: SchedulingTiming) => void;
 }
 
-/** Where the time of one successful attempt went, milliseconds. */
+/** The durations of the phases of one successful attempt, in milliseconds. */
 export interface SchedulingTiming {
-  /** From entering the active queue to being taken out of it. */
+  /** The time spent in the queue. */
   readonly queuedMs: number;
   readonly decisionMs: number;
-  /** From the decision to the API server's answer to the Binding. */
+  /** The time from the decision to the apiserver's response to the bind. */
   readonly bindMs: number;
 }
 
 export interface SchedulerDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly client: RestClient;
-  /** For the Lease alone, so that a renewal never waits behind binds; `client` when left out. */
+  /** A separate client for the Lease, so that renewals never queue behind binds. Defaults to `client`. */
   readonly electionClient?: RestClient;
-  /** For Events, so that binds never wait behind them; `client` when left out. */
+  /** A separate client for Events, so that binds never queue behind them. Defaults to `client`. */
   readonly eventClient?: RestClient;
-  /** Needed where profiles name plugins of the user's, resp. extenders. */
+  /** `modules` is required if a profile has user plugins, and `http` if it has extenders. */
   readonly modules?: UserModules | undefined;
   readonly http?: Pick<Http, "client">;
 }
@@ -54,17 +54,17 @@ export interface Scheduler extends Component {
   readonly isLeader: boolean;
   /** The last decisions, newest first. @param pod `namespace/name` or uid */
   decisions(pod?: string): readonly DecisionRecord[];
-  /** Null: it is unknown, has ended, or waits for another scheduler. @param pod `namespace/name` */
+  /** Explains a pod; null if it is unknown, finished or pending for another scheduler. @param pod `namespace/name` */
   why(pod: string): Why | null;
   /** Waiting pods, in order of name, bounded by `limits.maxListedPods`. */
   queue(): readonly QueuedPod[];
 }
 
-/** Why a pod is where it is, or nowhere. */
+/** An explanation of why a pod is on its node, or is unscheduled. */
 export interface Why extends Explanation {
-  /** The reason that keeps the pod from being tried at all. */
+  /** The reason why the pod is gated, or null. */
   readonly gate: string | null;
-  /** The last one, if this candidate made it and still has it. */
+  /** The pod's last decision, if this instance made it and still has the record. */
   readonly decision: DecisionRecord | null;
   readonly userPlugins: readonly LoadedPluginState[];
 }

@@ -1,4 +1,4 @@
-/** A comprehension macro over a list or map. It binds one variable (item or key) or two (index or key, and value). */
+/** Runs comprehension macros over lists and maps, with one variable (item or key) or two (index or key, and value). */
 import { Budget } from "./budget.ts";
 import { noOverload } from "./functions/arguments.ts";
 import type { Node } from "./parse.ts";

@@ -1,4 +1,4 @@
-/** A ServiceCIDR is a range from which Service IPs are allocated. An IPAddress records one allocation. */
+/** Defines ServiceCIDR, a range from which Service IPs are allocated, and IPAddress, which records one allocation. */
 import { ipText, parseIp } from "../../base/ip.ts";
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { IPAddress, ParentReference, ServiceCIDR } from "../gen/types.ts";

@@ -1,4 +1,4 @@
-/** Pod-level data needed to validate the containers of a pod or template. */
+/** Validates the containers, init containers and ephemeral containers of a pod or template. */
 import {
   duplicate,
   type FieldError,

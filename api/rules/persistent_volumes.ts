@@ -1,4 +1,4 @@
-/** Runs the checks shared by PersistentVolumes and the inline specs of VolumeAttachments. */
+/** Validates PersistentVolumes, and the inline volume specs of VolumeAttachments. */
 import { internalDiff } from "../internal_form.ts";
 import { persistentSourceFields } from "../internal_types.ts";
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";

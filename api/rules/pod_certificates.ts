@@ -1,4 +1,4 @@
-/** Validates a clusterTrustBundle projected volume source. */
+/** Validates the clusterTrustBundle and podCertificate sources of projected volumes. */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { ClusterTrustBundleProjection, PodCertificateProjection } from "../gen/types.ts";
 import { validateLabelSelector } from "../labels.ts";

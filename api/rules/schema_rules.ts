@@ -1,4 +1,4 @@
-/** Options that extend the default rules derived from a kind's schema. */
+/** Derives default rules from a kind's schema, for kinds with few rules of their own. */
 import { type FieldError, required } from "../field_errors.ts";
 import { record } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";

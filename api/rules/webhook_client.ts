@@ -1,4 +1,4 @@
-/** Validates the client configuration of an admission or conversion webhook. */
+/** Validates the client configuration of admission and conversion webhooks. */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { AdmissionregistrationV1WebhookClientConfig as WebhookClientConfig } from "../gen/types.ts";
 import { dns1035Label, dns1123Subdomain, portNumber } from "../names.ts";

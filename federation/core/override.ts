@@ -1,4 +1,4 @@
-/** Thrown when an override policy cannot be applied to an object. */
+/** Applies override policies to an object before it is sent to a member. */
 import { dig, isRecord, items, record, setOwn, text, texts } from "../../api/json_value.ts";
 import { applyJsonPatch } from "../../api/patch/json_patch.ts";
 import { errorMessage } from "../../base/errors.ts";

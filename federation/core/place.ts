@@ -1,7 +1,4 @@
-/**
- * The result of placing a template, which covers first placement, scaling, failover and failback. A placement that is
- * still valid is kept.
- */
+/** Decides where a template runs: first placement, scaling, failover and failback. Valid placements are kept. */
 import type { NewCondition } from "../../api/conditions.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { omitUndefined } from "../../base/objects.ts";

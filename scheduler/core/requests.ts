@@ -7,11 +7,11 @@ export interface PodRequest {
   readonly cpu: number;
   readonly memory: number;
   readonly ephemeral: number;
-  /** Extended resources, huge pages: also those asked for with 0. Sorted by name. */
+  /** Extended resources and huge pages, including zero requests, sorted by name. */
   readonly extended: readonly (readonly [name: string, amount: number])[];
-  /** Whether any resource is named at all; if not, only the number of pods is checked. */
+  /** Whether the pod requests any resource. If not, only the node's pod count is checked. */
   readonly any: boolean;
-  /** With 100m and 200 MiB for each container that names none: what scores count with. */
+  /** The requests used for scoring, which default to 100m and 200 MiB for each container without one. */
   readonly nonZeroCpu: number;
   readonly nonZeroMemory: number;
 }
@@ -20,7 +20,7 @@ export interface PodRequest {
 const defaultMilliCpu = 100;
 const defaultMemory = 200 * 1024 * 1024;
 
-/** Everyday quantities, whose sum can be taken after rounding because nothing is rounded. */
+/** Match common quantities that need no rounding, so that they can be summed as plain numbers. */
 const plainCpu = /^[0-9]{1,9}m?$/;
 const plainBytes = /^[0-9]{1,6}(?:[0-9]{0,6}|Ki|Mi|Gi|k|M|G)$/;
 
@@ -38,14 +38,14 @@ export function isScalarResource(name: string): boolean {
 }
 
 /**
- * The requests of `pod` as kube-scheduler counts them. Quantities must be valid, as the API server's validation makes
- * them. Each resource is summed exactly and rounded up once.
+ * Returns a pod's requests as kube-scheduler counts them: summed exactly, then rounded up once. Quantities must be
+ * valid, which API validation ensures.
  */
 export function requestOf(pod: Readonly<Pod>): PodRequest {
   return plainRequest(pod) ?? exactRequest(pod);
 }
 
-/** Most pods: only cpu, memory and ephemeral storage in plain texts, no init containers. Null for all others. */
+/** The fast path for pods with only simple cpu, memory and storage requests and no init containers. Otherwise null. */
 function plainRequest(pod: Readonly<Pod>): PodRequest | null {
   const spec = pod.spec;
   if (spec === undefined || spec.overhead !== undefined || spec.resources !== undefined) return null;

@@ -10,22 +10,22 @@ import { emptyListers, type Listers } from "./listers.ts";
 interface AssignedPod {
   readonly info: PodInfo;
   readonly nodeName: string;
-  /** Decided here, not yet seen from the API server. */
+  /** Whether the pod was placed by this scheduler and the bind has not been observed yet. */
   readonly assumed: boolean;
 }
 
 /**
- * The scheduler's view of the cluster: nodes and the pods on them, including assumed pods whose bind is on its way. It
- * is one object, changed in place; a cycle is synchronous, so nothing changes under it. Invariants: `nodes` is dense,
- * `nodes[i].index === i`; every pod counts on one node at most.
+ * The scheduler's cache of nodes and their pods, including assumed pods whose bind is in progress. It is mutated in
+ * place, which is safe because a scheduling cycle is synchronous. Invariants: `nodes` has no gaps, `nodes[i].index ===
+ * i`, and each pod is on at most one node.
  */
 export class Snapshot {
   readonly #nodes: NodeInfo[] = [];
   readonly #byName = new Map<string, NodeInfo>();
   readonly #pods = new Map<string, AssignedPod>();
-  /** Pods on nodes that are not known (yet), by node name. */
-  readonly #waiting = new Map<string, Set<string>>();
-  /** How many pods on nodes have each priority; for "is there anything of lower priority at all?". */
+  /** The UIDs of pods whose node is not in the snapshot, by node name. */
+  readonly #podsOnUnknownNodes = new Map<string, Set<string>>();
+  /** The number of placed pods with each priority, for {@linkcode hasBelow}. */
   readonly #priorities = new Map<number, number>();
   readonly #images = new Map<string, number>();
   /** The indexes of changed nodes, kept separately for each consumer. */
@@ -48,7 +48,7 @@ export class Snapshot {
     this.listers = listers;
   }
 
-  /** How many nodes have an image, by each of its names. */
+  /** The number of nodes that have each image, by image name. */
   get images(): ReadonlyMap<string, number> {
     return this.#images;
   }
@@ -57,12 +57,12 @@ export class Snapshot {
     return this.#nodes;
   }
 
-  /** Raised by every change. */
+  /** Incremented on every change. */
   get version(): number {
     return this.#version;
   }
 
-  /** Raised when a node comes, goes, or changes in labels, taints or `unschedulable`. */
+  /** Incremented when a node is added or removed, or its labels, taints or `unschedulable` change. */
   get staticVersion(): number {
     return this.#staticVersion;
   }
@@ -79,7 +79,7 @@ export class Snapshot {
     return this.#byName.get(name);
   }
 
-  /** The node a pod counts on, seen or assumed. */
+  /** Returns the node to which a pod is bound or assumed. */
   placement(uid: string): { readonly nodeName: string; readonly assumed: boolean } | undefined {
     return this.#pods.get(uid);
   }
@@ -94,12 +94,12 @@ export class Snapshot {
     return false;
   }
 
-  /** Returns the resources that the nodes have left for the pod, beside the pods that are nominated to them. */
+  /** Returns a reader for the resources that each node has left for the pod, after its nominated pods. */
   headroomOf(pod: PodInfo): ReadHeadroom {
     return this.#headroom.of(pod, this.node(this.nominations.of(pod.uid)?.node ?? ""));
   }
 
-  /** Indexes whose numbers changed since this consumer's last call; indexes beyond the nodes are gone. */
+  /** Returns the indexes of nodes changed since this consumer's last call. Out-of-range indexes are removed nodes. */
   takeDirty(consumer = ""): number[] {
     const dirty = [...this.#dirty.get(consumer) ?? this.#nodes.keys()];
     this.#dirty.set(consumer, new Set());
@@ -122,10 +122,10 @@ export class Snapshot {
     this.#nodes.push(info);
     this.#isSorted = false;
     this.#byName.set(name, info);
-    for (const uid of this.#waiting.get(name) ?? []) {
+    for (const uid of this.#podsOnUnknownNodes.get(name) ?? []) {
       this.#account(info, must(this.#pods.get(uid), "a waiting pod is known").info, 1);
     }
-    this.#waiting.delete(name);
+    this.#podsOnUnknownNodes.delete(name);
     this.#setImages(info, node.status?.images);
     this.#touch(info);
   }
@@ -134,7 +134,7 @@ export class Snapshot {
     const gone = this.#byName.get(name);
     if (gone === undefined) return;
     this.#byName.delete(name);
-    if (gone.pods.size > 0) this.#waiting.set(name, new Set(gone.pods.keys()));
+    if (gone.pods.size > 0) this.#podsOnUnknownNodes.set(name, new Set(gone.pods.keys()));
     const last = must(this.#nodes.pop(), "a known node is in the list");
     this.#nextStaticVersion();
     for (const pod of gone.pods.values()) this.topologyCounts.record(gone, pod, -1);
@@ -148,7 +148,7 @@ export class Snapshot {
     this.#isSorted = false;
   }
 
-  /** Puts the nodes in order of name, so that a lot falls the same way in whatever order they were learned of. */
+  /** Sorts the nodes by name, so that random tie-breaking does not depend on the order in which they were added. */
   sort(): void {
     if (this.#isSorted) return;
     this.#isSorted = true;
@@ -161,19 +161,19 @@ export class Snapshot {
     });
   }
 
-  /** A pod that the API server says is on `nodeName`: replaces what was known or assumed of it. */
+  /** Records a bound pod, replacing any earlier or assumed entry for it. */
   setPod(info: PodInfo, nodeName: string): void {
     this.removePod(info.uid);
     this.#place(info, nodeName, false);
   }
 
-  /** Counts `info` on the node it was decided for, until the API server tells, or {@linkcode forget}. */
+  /** Counts a pod on its chosen node until the bind is observed or {@linkcode forget} is called. */
   assume(info: PodInfo, nodeName: string): void {
     invariant(!this.#pods.has(info.uid), `Pod ${info.key} is assumed or bound already`);
     this.#place(info, nodeName, true);
   }
 
-  /** Takes an assumption back. False when the pod is not assumed (any more). */
+  /** Removes an assumed pod. Returns false if the pod is not currently assumed. */
   forget(uid: string): boolean {
     if (this.#pods.get(uid)?.assumed !== true) return false;
     this.removePod(uid);
@@ -190,9 +190,9 @@ export class Snapshot {
     this.groups.recordPlacement(info.group, -1);
     const node = this.#byName.get(nodeName);
     if (node === undefined) {
-      const waiting = this.#waiting.get(nodeName);
+      const waiting = this.#podsOnUnknownNodes.get(nodeName);
       waiting?.delete(uid);
-      if (waiting?.size === 0) this.#waiting.delete(nodeName);
+      if (waiting?.size === 0) this.#podsOnUnknownNodes.delete(nodeName);
     } else {
       this.#account(node, info, -1);
       this.#touch(node);
@@ -211,12 +211,12 @@ export class Snapshot {
       this.#touch(node);
       return;
     }
-    const waiting = this.#waiting.get(nodeName);
-    if (waiting === undefined) this.#waiting.set(nodeName, new Set([info.uid]));
+    const waiting = this.#podsOnUnknownNodes.get(nodeName);
+    if (waiting === undefined) this.#podsOnUnknownNodes.set(nodeName, new Set([info.uid]));
     else waiting.add(info.uid);
   }
 
-  /** Lets filters see a node with one pod more, or less. Whoever does so takes it back within the cycle. */
+  /** Temporarily adds (1) or removes (-1) a pod, for filters to see. The caller must undo this within the cycle. */
   suppose(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
     this.#account(node, pod, sign);
   }
@@ -244,7 +244,7 @@ export class Snapshot {
   }
 }
 
-/** Whether what NodeUnschedulable, TaintToleration and NodeAffinity read differs. Heartbeats change none of it. */
+/** Returns whether a node's labels, taints or `unschedulable` differ. Heartbeats change none of these. */
 function staticsDiffer(a: Readonly<Node>, b: Readonly<Node>): boolean {
   return (a.spec?.unschedulable ?? false) !== (b.spec?.unschedulable ?? false) ||
     JSON.stringify(a.spec?.taints ?? []) !== JSON.stringify(b.spec?.taints ?? []) ||

@@ -10,13 +10,13 @@ import {
 
 /** One term of a pod's affinity or anti-affinity to other pods. */
 export interface Term {
-  /** Equal for terms that mean the same. */
+  /** A key that is equal for equivalent terms. */
   readonly id: string;
   readonly kind: "together" | "apart" | "preferred";
   /** The weight of a preferred term; negative for anti-affinity. */
   readonly weight: number;
   readonly topologyKey: string;
-  /** Undefined, here and below: it selects nothing. */
+  /** An undefined `pods` or `namespaceSelector` matches nothing. */
   readonly pods: Selector | undefined;
   readonly namespaces: readonly string[];
   readonly namespaceSelector: Selector | undefined;
@@ -51,7 +51,7 @@ interface ByLabelKeys {
   readonly mismatchLabelKeys?: readonly string[];
 }
 
-/** Keys that the selector has already were put there when the pod was made, and its labels of then count (KEP-3633). */
+/** Builds a term's selector with its label keys (KEP-3633). Keys already merged at pod creation keep their values. */
 export function selectorWithOwnLabels(term: ByLabelKeys, labels: Labels = {}): Selector | undefined {
   const selector = selectorFromObject(term.labelSelector);
   if (selector === undefined) return undefined;
@@ -61,7 +61,7 @@ export function selectorWithOwnLabels(term: ByLabelKeys, labels: Labels = {}): S
   return [...selector, ...by("in", term.matchLabelKeys), ...by("notin", term.mismatchLabelKeys)];
 }
 
-/** Whether a term speaks of this pod. @param labelsOf a namespace */
+/** Returns whether a term selects the pod. @param labelsOf returns a namespace's labels */
 export function termMatchesPod(
   term: Term,
   { metadata }: Readonly<Pod>,

@@ -3,39 +3,39 @@ import type { Term } from "./terms.ts";
 
 /** A selection of pods to count, and the topology key to count them by. */
 export interface CountQuery {
-  /** Equal for questions that mean the same. */
+  /** A key that is equal for equivalent queries. */
   readonly id: string;
-  /** Nodes with one value of this label are a domain. */
+  /** The node label whose values define the topology domains. */
   readonly topologyKey: string;
-  /** How often a pod counts, by no more than its {@linkcode PodInfo.likeness}. */
+  /** Returns how much a pod adds to the count. It may depend only on {@linkcode PodInfo.likeness}. */
   counts(pod: PodInfo): number;
-  /** Whether a node's pods count, by its labels and taints. Absent: those of all do. */
+  /** Selects the nodes whose pods are counted, by labels and taints only. Defaults to all nodes. */
   includes?(node: NodeInfo): boolean;
 }
 
-/** The domain of each node, by its index: from 0 to below `size`, or -1 where it lacks the label. */
+/** Maps each node index to a domain number below `size`, or to -1 if the node lacks the label. */
 export interface Topology {
   readonly domains: Int32Array;
   readonly size: number;
 }
 
-/** The counts per domain for a {@linkcode CountQuery}. They follow the pods until the next cycle begins. */
+/** The pod counts per domain for a {@linkcode CountQuery}. They are kept up to date until the next cycle begins. */
 export class DomainCounts {
   readonly topology: Topology;
-  /** How many domains have a node that is included. */
+  /** The number of domains with at least one included node. */
   readonly domainCount: number;
   total = 0;
-  readonly #question: CountQuery;
+  readonly #query: CountQuery;
   readonly #counts: Int32Array;
-  /** How many of those domains have each count: the least is known without a look at all. */
+  /** A histogram of the domains' counts, so that finding the minimum needs no scan of all domains. */
   readonly #levels = new Map<number, number>();
   #least: number | null = null;
 
-  constructor(question: CountQuery, topology: Topology, nodes: readonly NodeInfo[]) {
-    this.#question = question;
+  constructor(query: CountQuery, topology: Topology, nodes: readonly NodeInfo[]) {
+    this.#query = query;
     this.topology = topology;
     this.#counts = new Int32Array(topology.size);
-    const { includes } = question;
+    const { includes } = query;
     this.domainCount = includes === undefined ? topology.size : distinctDomains(topology, nodes.filter(includes));
     this.#levels.set(0, this.domainCount);
   }
@@ -51,11 +51,11 @@ export class DomainCounts {
     return this.#least ??= Math.min(...this.#levels.keys());
   }
 
-  /** Only `TopologyCounts` calls this. @param times how many such pods came to the node; negative if they left */
+  /** Called only by `TopologyCounts`. @param times the number of such pods added to the node; negative if removed */
   add(pod: PodInfo, node: NodeInfo, times: number): void {
     const domain = this.topology.domains[node.index] ?? -1;
-    const change = domain < 0 ? 0 : times * this.#question.counts(pod);
-    if (change === 0 || this.#question.includes?.(node) === false) return;
+    const change = domain < 0 ? 0 : times * this.#query.counts(pod);
+    if (change === 0 || this.#query.includes?.(node) === false) return;
     const before = this.#counts[domain] ?? 0;
     this.#counts[domain] = before + change;
     this.total += change;
@@ -65,7 +65,7 @@ export class DomainCounts {
   }
 }
 
-/** In how many domains these nodes are. */
+/** Returns the number of distinct domains that these nodes are in. */
 export function distinctDomains({ domains, size }: Topology, nodes: readonly NodeInfo[]): number {
   const seen = new Uint8Array(size);
   let count = 0;
@@ -78,7 +78,7 @@ export function distinctDomains({ domains, size }: Topology, nodes: readonly Nod
   return count;
 }
 
-/** Changes a count in a map that holds no zeros. @returns what it is now */
+/** Adds `change` to a count, deleting the entry at zero. @returns the new count */
 export function adjust<K>(counts: Map<K, number>, key: K, change: number): number {
   const count = (counts.get(key) ?? 0) + change;
   if (count === 0) counts.delete(key);
@@ -86,22 +86,22 @@ export function adjust<K>(counts: Map<K, number>, key: K, change: number): numbe
   return count;
 }
 
-/** Each is looked at when a pod comes or goes; one that was dropped is counted anew when it is asked for. */
+/** Limits the cached counts, since each pod change updates all of them. Evicted ones are recomputed on demand. */
 const talliesMax = 64;
 
 /**
- * How many pods of a sort are in each topology domain. kube-scheduler counts all pods for each pod that it places; here a
- * count is made once, over sorts of pods and not over pods, and then kept up to date.
+ * Counts matching pods per topology domain. kube-scheduler recounts all pods for each pod that it places. Here each
+ * query is counted once, over groups of equivalent pods, and then updated incrementally.
  */
 export class TopologyCounts {
   readonly #nodes: readonly NodeInfo[];
-  /** Groups of alike pods: a sample of each, and how many of them each node has. */
+  /** Groups of equivalent pods, each with a sample pod and its count per node. */
   readonly #sorts = new Map<string, { readonly sample: PodInfo; readonly nodes: Map<NodeInfo, number> }>();
   readonly #terms = new Map<string, Term>();
   readonly #sortsWithTerm = new Map<string, number>();
   readonly #claims = new Map<string, number>();
   readonly #topologies = new Map<string, Topology>();
-  /** The one that was asked for last is last. */
+  /** The cached counts, least recently used first. */
   readonly #tallies = new Map<string, DomainCounts>();
   #termsVersion = 0;
 
@@ -115,24 +115,24 @@ export class TopologyCounts {
     return this.#terms;
   }
 
-  /** Raised when there is a new one among them. */
+  /** Incremented when a new term is added to `terms`. */
   get termsVersion(): number {
     return this.#termsVersion;
   }
 
-  /** @param claim `namespace/name` */
+  /** Returns whether a pod on any node uses the claim. @param claim `namespace/name` */
   isInUse(claim: string): boolean {
     return this.#claims.has(claim);
   }
 
-  tally(question: CountQuery): DomainCounts {
-    const tally = this.#tallies.get(question.id) ?? this.#count(question);
-    this.#tallies.delete(question.id);
-    this.#tallies.set(question.id, tally);
+  tally(query: CountQuery): DomainCounts {
+    const tally = this.#tallies.get(query.id) ?? this.#count(query);
+    this.#tallies.delete(query.id);
+    this.#tallies.set(query.id, tally);
     return tally;
   }
 
-  /** A pod has come to a node, or gone. */
+  /** Records that a pod was added to (1) or removed from (-1) a node. */
   record(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
     let sort = this.#sorts.get(pod.likeness);
     if (sort === undefined) {
@@ -149,13 +149,13 @@ export class TopologyCounts {
     for (const tally of this.#tallies.values()) tally.add(pod, node, sign);
   }
 
-  /** Nodes or namespaces are not what they were. */
+  /** Clears the cached counts. Call it when nodes or namespaces change. */
   forget(): void {
     this.#tallies.clear();
     this.#topologies.clear();
   }
 
-  /** Between cycles, so that a cycle may hold on to its tallies. */
+  /** Evicts excess cache entries. Call it only between cycles, since a cycle holds references to its counts. */
   trim(): void {
     if (this.#topologies.size > talliesMax) this.#topologies.clear();
     for (const id of this.#tallies.keys()) {
@@ -174,13 +174,13 @@ export class TopologyCounts {
     }
   }
 
-  #count(question: CountQuery): DomainCounts {
-    const { topologyKey } = question;
+  #count(query: CountQuery): DomainCounts {
+    const { topologyKey } = query;
     const topology = this.#topologies.get(topologyKey) ?? topologyOf(this.#nodes, topologyKey);
     this.#topologies.set(topologyKey, topology);
-    const tally = new DomainCounts(question, topology, this.#nodes);
+    const tally = new DomainCounts(query, topology, this.#nodes);
     for (const { sample, nodes } of this.#sorts.values()) {
-      if (question.counts(sample) !== 0) { for (const [node, times] of nodes) tally.add(sample, node, times); }
+      if (query.counts(sample) !== 0) { for (const [node, times] of nodes) tally.add(sample, node, times); }
     }
     return tally;
   }

@@ -10,11 +10,11 @@ import type { Listers } from "./listers.ts";
 
 /** The callbacks by which the view reports to the log. */
 export interface ViewNotes {
-  /** An object with a quantity or a selector that cannot be read is left out. The API server's validation should not let it in. */
+  /** Called when an object is skipped for an invalid quantity or selector, which API validation should prevent. */
   unreadable(kind: "Node" | "Pod", name: string, message: string): void;
 }
 
-/** Turns what the API server says of nodes and pods into the snapshot and the queue. Level-triggered; `now` monotonic. */
+/** Applies node and pod events to the snapshot and the queue. It is level-triggered, and `now` is monotonic. */
 export class ClusterView {
   readonly snapshot: Snapshot;
   readonly #queue: SchedulingQueue;
@@ -52,13 +52,13 @@ export class ClusterView {
     this.#queue.wakeFor({ kind: "NodeDelete" }, now);
   }
 
-  /** A namespace has other labels. */
+  /** Called when a namespace's labels change. */
   namespaceChanged(now: number): void {
     this.snapshot.topologyCounts.forget();
     this.#queue.wakeFor({ kind: "NamespaceUpdate" }, now);
   }
 
-  /** Nominates a pod to a node. Weaker pods that hoped for that node look again. */
+  /** Nominates a pod to a node. Lower-priority pods lose their nominations to that node and are retried. */
   nominate(nomination: Nomination, now: number): void {
     const { pod, node } = nomination;
     const { nominations } = this.snapshot;
@@ -71,7 +71,7 @@ export class ClusterView {
     nominations.set(nomination);
   }
 
-  /** Ends a nomination. Its resources are free again, unless the pod takes them. @param nodeName where the pod goes */
+  /** Clears a nomination, and wakes other pods unless this one is bound there. @param nodeName the pod's new node */
   release(uid: string, now: number, nodeName = ""): void {
     const kept = this.snapshot.nominations.delete(uid);
     if (kept !== undefined && kept.node !== nodeName) {
@@ -81,7 +81,7 @@ export class ClusterView {
 
   setPod(old: Readonly<Pod> | undefined, pod: Readonly<Pod>, now: number): void {
     if (old !== undefined && old.metadata?.uid !== pod.metadata?.uid) {
-      // Deleted and made anew under the same name between two looks.
+      // The pod was deleted and recreated under the same name between two events.
       this.removePod(old, now);
       return this.setPod(undefined, pod, now);
     }
@@ -92,7 +92,7 @@ export class ClusterView {
     else this.#setAssigned(old, pod, nodeName, now);
   }
 
-  /** A PodGroup is there, or has enough pods now. */
+  /** Rechecks a PodGroup's gated pods, when the group appears or has enough members. */
   groupChanged(group: string, now: number): void {
     for (const uid of this.snapshot.groups.members(group)) this.#queue.reconsider(uid, now);
   }
@@ -114,7 +114,7 @@ export class ClusterView {
     if (removed !== undefined) this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: removed }, now);
   }
 
-  /** Takes back a decision whose bind failed; what it held is free again. */
+  /** Undoes an assumption after a failed bind, and wakes the pods that could use its resources. */
   forget(info: PodInfo, now: number): void {
     this.snapshot.forget(info.uid);
     this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: info }, now);
@@ -122,17 +122,17 @@ export class ClusterView {
 
   #setWaiting(old: Readonly<Pod> | undefined, pod: Readonly<Pod>, now: number): void {
     const uid = pod.metadata?.uid ?? "";
-    // A pod on its way out needs no node any more.
+    // Skip pods that are terminating or belong to another scheduler.
     if (pod.metadata?.deletionTimestamp !== undefined || !this.#isOurs(pod.spec?.schedulerName ?? "")) {
       this.#queue.delete(uid);
       return this.release(uid, now);
     }
-    // Bound by us, and this is an older version on its way here.
+    // Ignore a stale version of a pod that this scheduler has already bound.
     if (this.snapshot.placement(uid) !== undefined && this.#queue.get(uid) === undefined) return;
     const info = this.#read(pod);
     if (info === null) return;
     this.#queue.set(info, now);
-    // A standby takes the leader's nomination from the pod. The leader itself may be further by now.
+    // A standby adopts the nomination in the pod's status. The leader's own state may be newer, and takes precedence.
     const node = pod.status?.nominatedNodeName ?? "";
     const { nominations } = this.snapshot;
     const isDecidedHere = this.snapshot.placement(uid) !== undefined || (nominations.of(uid)?.victims.length ?? 0) > 0;
@@ -146,7 +146,7 @@ export class ClusterView {
     this.#queue.delete(uid);
     this.release(uid, now, nodeName);
     const placed = this.snapshot.placement(uid);
-    // Most changes of running pods are to their status.
+    // Skip status-only updates, which are most changes to running pods.
     if (placed?.assumed === false && placed.nodeName === nodeName && old !== undefined && looksTheSame(old, pod)) {
       return;
     }
@@ -173,7 +173,7 @@ export class ClusterView {
   }
 }
 
-/** Whether anything that filters read differs; heartbeats and addresses do not count. */
+/** Returns whether a node field that filters read has changed. Heartbeats and addresses are ignored. */
 function nodeChanged(old: Readonly<Node>, node: Readonly<Node>): boolean {
   return !same(old.spec, node.spec) || !same(old.metadata?.labels, node.metadata?.labels) ||
     !same(old.status?.allocatable, node.status?.allocatable);

@@ -4,22 +4,22 @@ export interface UnboundClaim {
   readonly key: string;
   readonly claim: Readonly<PersistentVolumeClaim>;
   readonly storageClass: Readonly<StorageClass>;
-  /** The node that was chosen for it with another pod, or in an earlier attempt. */
+  /** The node already selected for the claim, for another pod or in an earlier attempt. */
   readonly selected: string | undefined;
-  /** The available volumes. The node must reach one of them, unless a volume can be provisioned. */
+  /** The available volumes. One must be accessible from the node, unless a volume can be provisioned. */
   readonly free: readonly Readonly<PersistentVolume>[];
   /** The CSIStorageCapacities that are large enough for it, or null if its driver publishes none. */
   readonly capacities: readonly Readonly<CSIStorageCapacity>[] | null;
 }
 
-/** The current demands of a pod's claims on its node. */
+/** The constraints that a pod's claims currently place on its node. */
 export interface VolumeNeeds {
   /** The reason why no node can fit yet, or null if some may. */
   readonly reason: string | null;
-  /** The volumes that the pod's claims have. */
+  /** The volumes of the pod's bound claims. */
   readonly bound: readonly Readonly<PersistentVolume>[];
-  /** Claims that get a volume where their first pod runs. */
+  /** The WaitForFirstConsumer claims that are not bound yet. */
   readonly unbound: readonly UnboundClaim[];
-  /** `namespace/name` of the claims that serve one pod at a time. */
+  /** The `namespace/name` of each ReadWriteOncePod claim. */
   readonly exclusive: readonly string[];
 }

@@ -28,16 +28,16 @@ import type { UnboundClaim, VolumeNeeds } from "./volume_needs.ts";
 
 export interface VolumeSources {
   readonly claims: Lister<PersistentVolumeClaim>;
-  /** Index `free`: by class those that are not bound. */
+  /** The `free` index lists unbound volumes by storage class. */
   readonly volumes: Lister<PersistentVolume>;
   readonly classes: Lister<StorageClass>;
   readonly drivers: Lister<CSIDriver>;
   readonly csiNodes: Lister<CSINode>;
-  /** Index `class`. */
+  /** Has a `class` index. */
   readonly capacities: Lister<CSIStorageCapacity>;
-  /** Index `node`. */
+  /** Has a `node` index. */
   readonly attachments: Lister<VolumeAttachment>;
-  /** For each claim whose pod is being bound, the node and the free volume that is counted on. */
+  /** For each claim whose pod is being bound, the chosen node and the existing volume reserved for it, if any. */
   readonly promised: Map<string, { readonly node: string; readonly volume: string | undefined }>;
 }
 
@@ -83,7 +83,7 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
       return { ...nothing, reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume` };
     }
     const volume = volumes.get(claim.spec?.volumeName ?? "");
-    // The kubelet mounts no claim whose status does not say that it is bound.
+    // Require the Bound phase, since the kubelet does not mount a claim before that.
     if (volume !== undefined && claim.status?.phase === "Bound") {
       bound.push(volume);
       continue;
@@ -109,8 +109,8 @@ function unboundClaim(
   const taken = new Set(promised.entries().filter(([other]) => other !== key).map(([, { volume }]) => volume));
   const holdsIt = ({ capacity = "0", maximumVolumeSize = capacity }: Readonly<CSIStorageCapacity>) =>
     parseQuantity(maximumVolumeSize).nanos >= requestedSize(claim);
-  const tells = drivers.get(storageClass.provisioner)?.spec?.storageCapacity === true;
-  // Where volumes are only found, a node that has lost its last one must not hold the claim for ever.
+  const publishesCapacity = drivers.get(storageClass.provisioner)?.spec?.storageCapacity === true;
+  // Without a provisioner, ignore the selected node: it may have run out of volumes and would pin the claim forever.
   const marked = provisions(storageClass) ? claim.metadata?.annotations?.[bindingMarks.selectedNode] : undefined;
   return {
     key,
@@ -118,7 +118,7 @@ function unboundClaim(
     storageClass,
     selected: promised.get(key)?.node ?? marked,
     free: volumes.byIndex("free", name).filter(({ metadata }) => !taken.has(metadata?.name)),
-    capacities: tells
+    capacities: publishesCapacity
       ? capacities.byIndex("class", name).filter((each) =>
         holdsIt(each) && validateLabelSelector(each.nodeTopology, "").length === 0
       )
@@ -132,7 +132,7 @@ function provisions({ provisioner }: Readonly<StorageClass>): boolean {
 
 function provisionsOn(storageClass: Readonly<StorageClass>, node: Readonly<Node>): boolean {
   const { provisioner, allowedTopologies = [] } = storageClass;
-  // The kubelet of a joined machine makes no volumes if it is of an earlier release.
+  // A joined machine whose kubelet is from an earlier release cannot provision local volumes.
   const lacksDisk = labelOf(node, otherDiskLabel) !== undefined && labelOf(node, diskLabel) === undefined;
   if (!provisions(storageClass) || (provisioner === localProvisioner && lacksDisk)) return false;
   return allowedTopologies.length === 0 ||
@@ -141,7 +141,7 @@ function provisionsOn(storageClass: Readonly<StorageClass>, node: Readonly<Node>
     );
 }
 
-/** The free volume that each claim without one would get on this node, if any; no two get the same. */
+/** Matches each unbound claim to a distinct available volume on this node, if there is one. */
 export function matchVolumes({ unbound }: VolumeNeeds, node: Readonly<Node>) {
   const matches = new Map<UnboundClaim, Readonly<PersistentVolume> | undefined>();
   for (const each of unbound) {
@@ -169,7 +169,7 @@ export function volumeConflicts(needs: VolumeNeeds, node: Readonly<Node>): strin
   return [];
 }
 
-/** The disks that a pod's volume names by itself, without a claim. */
+/** Returns the disks that a pod volume refers to directly, without a claim. */
 export function disksOf(volume: Readonly<Volume>): { id: string; readOnly: boolean | undefined }[] {
   const { gcePersistentDisk: gce, awsElasticBlockStore: aws, iscsi, rbd } = volume;
   if (gce) return [{ id: `gce ${gce.pdName}`, readOnly: gce.readOnly }];

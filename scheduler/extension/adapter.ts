@@ -1,4 +1,4 @@
-/** A user's plugin in the shape of ours. It has every point, since the next version of the file may use others. */
+/** Adapts a user plugin to the internal interface. It covers every extension point, since a reload may add some. */
 import type { Binding, BindPlugin } from "../binding/plugin.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
 import { type Check, maxNodeScore, passes, type Plugin, type PostFilterResult } from "../core/plugin.ts";
@@ -7,7 +7,7 @@ import * as limits from "../limits.ts";
 import type { LoadedPlugin } from "./loaded_plugin.ts";
 import type { SchedulerNode } from "./user_plugin.ts";
 
-class ShownNode implements SchedulerNode {
+class PluginNode implements SchedulerNode {
   readonly #info: NodeInfo;
   readonly name;
   readonly node;
@@ -27,27 +27,27 @@ class ShownNode implements SchedulerNode {
   }
 }
 
-function shown(nodes: readonly NodeInfo[]): SchedulerNode[] {
-  return nodes.map((node) => new ShownNode(node));
+function toPluginNodes(nodes: readonly NodeInfo[]): SchedulerNode[] {
+  return nodes.map((node) => new PluginNode(node));
 }
 
-function wrong(answer: unknown, wanted: string): never {
-  // A rejection that nobody hears of ends the process.
+function throwBadResult(answer: unknown, wanted: string): never {
+  // Swallow the promise's rejection, which would otherwise be unhandled and crash the process.
   if (answer instanceof Promise) answer.catch(() => {});
   throw new Error(`it answered ${String(answer)}, where ${wanted} is wanted`);
 }
 
 function refusal(answer: unknown): string | null {
   if (answer === undefined || answer === null) return null;
-  return typeof answer === "string" ? answer || null : wrong(answer, "a reason or nothing");
+  return typeof answer === "string" ? answer || null : throwBadResult(answer, "a reason or nothing");
 }
 
 function number(answer: unknown): number {
-  return typeof answer === "number" && Number.isFinite(answer) ? answer : wrong(answer, "a number");
+  return typeof answer === "number" && Number.isFinite(answer) ? answer : throwBadResult(answer, "a number");
 }
 
-function atOnce<T>(answer: T): T {
-  return answer instanceof Promise ? wrong(answer, "an answer at once") : answer;
+function requireSync<T>(answer: T): T {
+  return answer instanceof Promise ? throwBadResult(answer, "an answer at once") : answer;
 }
 
 export function pluginOf(loadedPlugin: LoadedPlugin): Plugin {
@@ -60,17 +60,19 @@ export function pluginOf(loadedPlugin: LoadedPlugin): Plugin {
     score: { weight: 1, prepare: (pod) => (nodes) => scoresOf(loadedPlugin, pod, nodes) },
     reserve({ pod }, { name }) {
       return loadedPlugin.ask("reserve", pod, (it) => refusal(it.reserve?.(pod, name))) ??
-        ((wasBound) => wasBound || loadedPlugin.ask("unreserve", pod, (it) => atOnce(it.unreserve?.(pod, name))));
+        ((wasBound) => wasBound || loadedPlugin.ask("unreserve", pod, (it) => requireSync(it.unreserve?.(pod, name))));
     },
   };
 }
 
-/** All nodes in one call, for a watchdog costs more than a filter. One is asked about again when its pods are others. */
+/**
+ * Filters all nodes in one call, since the watchdog costs more than a filter. Nodes whose pods change are rechecked.
+ */
 function checkOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly NodeInfo[]): Check | null {
   let state: unknown;
   const answers = loadedPlugin.ask("filter", pod, (it) => {
-    const all = shown(nodes);
-    state = atOnce(it.preFilter?.(pod, all));
+    const all = toPluginNodes(nodes);
+    state = requireSync(it.preFilter?.(pod, all));
     return all.map((node) => refusal(it.filter?.(pod, node, state)));
   }, nodes.length);
   if (answers === undefined) return null;
@@ -78,7 +80,7 @@ function checkOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly N
   return (node) => {
     const answer = versions[node.index] === node.podsVersion
       ? answers[node.index]
-      : loadedPlugin.ask("filter", pod, (it) => refusal(it.filter?.(pod, new ShownNode(node), state)), 1);
+      : loadedPlugin.ask("filter", pod, (it) => refusal(it.filter?.(pod, new PluginNode(node), state)), 1);
     return answer ? [answer] : passes;
   };
 }
@@ -86,29 +88,30 @@ function checkOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly N
 function scoresOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly NodeInfo[]): number[] {
   if (nodes.length === 0) return [];
   return loadedPlugin.ask("score", pod, (it) => {
-    const all = shown(nodes);
-    const state = atOnce(it.preScore?.(pod, all));
+    const all = toPluginNodes(nodes);
+    const state = requireSync(it.preScore?.(pod, all));
     const raws = all.map((node) => number(it.score?.(pod, node, state)));
-    const scores = atOnce(it.normalizeScore?.(raws)) ?? raws;
+    const scores = requireSync(it.normalizeScore?.(raws)) ?? raws;
     return raws.map((_, i) => {
       const score = Math.floor(number(scores[i]));
-      return score >= 0 && score <= maxNodeScore ? score : wrong(score, `a score from 0 to ${maxNodeScore}`);
+      return score >= 0 && score <= maxNodeScore ? score : throwBadResult(score, `a score from 0 to ${maxNodeScore}`);
     });
   }, nodes.length) ?? [];
 }
 
 function remedyOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, snapshot: Snapshot): PostFilterResult | null {
   return loadedPlugin.ask("postFilter", pod, (it): PostFilterResult | null => {
-    const answer = atOnce(it.postFilter?.(pod, shown(snapshot.nodes)));
+    const answer = requireSync(it.postFilter?.(pod, toPluginNodes(snapshot.nodes)));
     if (!answer?.victims.length) return null;
     const victims = answer.victims.map(({ metadata }) =>
-      snapshot.node(answer.node)?.pods.get(metadata?.uid ?? "") ?? wrong(metadata?.name, `a pod of ${answer.node}`)
+      snapshot.node(answer.node)?.pods.get(metadata?.uid ?? "") ??
+        throwBadResult(metadata?.name, `a pod of ${answer.node}`)
     );
     return { kind: "preempt", node: answer.node, victims: [...new Set(victims)] };
   }) ?? null;
 }
 
-/** A promise that is rejected fails the one pod: these points talk to the world, which is down at times. */
+/** Adapts a user plugin's binding hooks. They do I/O, so a rejection fails only that pod and does not disable it. */
 export function bindPluginOf(loadedPlugin: LoadedPlugin, onLateFailure: (error: unknown) => void): BindPlugin {
   const call = (point: "permit" | "preBind" | "bind" | "postBind", { pod: { pod }, node }: Binding) =>
     loadedPlugin.ask(point, pod, (it) => Promise.resolve<unknown>(it[point]?.(pod, node)));

@@ -6,10 +6,10 @@ import type { Evaluator } from "../core/profile.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import type { Extenders } from "./extenders.ts";
 
-/** Nodes that are proposed to extenders for a preemption, one after the other, in one attempt. */
+/** The maximum number of preemption candidates proposed to extenders in one attempt. */
 const proposalsMax = 10;
 
-/** The pod with what extenders say of it. The cluster changes meanwhile, so our plugins are asked again afterwards. */
+/** Returns the pod with the extenders' results. The cluster may change meanwhile, so plugins run again afterwards. */
 export async function callExtenders(
   waiting: PodInfo,
   snapshot: Snapshot,

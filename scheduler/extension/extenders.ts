@@ -17,11 +17,11 @@ type Verb = typeof adviceVerbs[number] | "bindVerb";
 type Extender = ExtenderSettings & { readonly client: HttpClient };
 
 const defaultTimeoutMs = 5_000;
-/** Extenders' scores go to 10, and ours to 100. Some give more, which upstream accepts; a total must stay an int32. */
+/** Scales extender scores (0-10) to 0-100. Larger ones are accepted, as upstream, but totals must fit in an int32. */
 const scoreFactor = 10;
 const scoreMax = 2 ** 30;
 
-/** Servers that have a say about pods, by kube-scheduler's protocol (`k8s.io/kube-scheduler/extender/v1`). */
+/** The client for HTTP scheduler extenders, using kube-scheduler's protocol (`k8s.io/kube-scheduler/extender/v1`). */
 export class Extenders {
   readonly #all: readonly Extender[];
   readonly #deps: ExtenderDeps;
@@ -39,7 +39,7 @@ export class Extenders {
     return adviceVerbs.some((verb) => this.#with(verb, pod).length > 0);
   }
 
-  /** @param nodes those that our plugins have let pass @throws when a filter that is not `ignorable` fails */
+  /** Filters and scores the nodes that passed our plugins. @throws if a filter that is not `ignorable` fails */
   async advise(pod: PodInfo, nodes: readonly NodeInfo[]): Promise<ExtenderResult> {
     const refused = new Map<string, string>();
     const left = () => nodes.filter(({ name }) => !refused.has(name));
@@ -72,7 +72,7 @@ export class Extenders {
     return { refused, scores };
   }
 
-  /** The pods that they let be ended on the node, which may be others; null: not there. */
+  /** Returns the victims that the extenders approve, which may differ from `chosen`; null if they reject the node. */
   async victims(pod: PodInfo, node: NodeInfo, chosen: readonly PodInfo[]): Promise<readonly PodInfo[] | null> {
     let victims = chosen;
     for (const extender of this.#with("preemptVerb", pod)) {
@@ -111,7 +111,7 @@ export class Extenders {
     );
   }
 
-  /** Undefined: it failed, and may. */
+  /** Calls an extender. If `mayFail` is set, returns undefined on failure instead of throwing. */
   async #ask(extender: Extender, verb: Verb, args: object, mayFail = false): Promise<unknown> {
     const url = `${extender.urlPrefix.replace(/\/+$/, "")}/${extender[verb]}`;
     const timeoutMs = extender.httpTimeout || defaultTimeoutMs;
@@ -144,7 +144,7 @@ function argsOf({ nodeCacheCapable }: Extender, { pod }: PodInfo, nodes: readonl
     : { Pod: pod, Nodes: { metadata: {}, items: nodes.map(({ node }) => node) }, NodeNames: null };
 }
 
-/** In whatever case it is written, as Go reads it. */
+/** Reads a field case-insensitively, as Go's JSON decoder does. */
 function field(value: unknown, lowerCase: string): unknown {
   return Object.entries(record(value)).find(([name]) => name.toLowerCase() === lowerCase)?.[1];
 }

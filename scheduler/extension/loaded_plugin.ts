@@ -8,13 +8,13 @@ import { type Point, points, type SchedulerPlugin } from "./user_plugin.ts";
 export interface LoadedPluginDeps {
   readonly modules: UserModules;
   readonly clock: Clock;
-  /** It has been switched off while it was asked about this pod. */
+  /** Called when the plugin is disabled after failing on this pod. */
   readonly onFailure: (message: string, pod: Readonly<Pod>) => void;
 }
 
 export interface LoadedPluginState {
   readonly name: string;
-  /** Why it is switched off, or why its newest version is not in use. */
+  /** Why the plugin is disabled or its latest version failed to load; null if it is healthy. */
   readonly failure: string | null;
   /** The mean time of a call of filter or score since the plugin was loaded; null before the first call. */
   readonly microsecondsPerNode: number | null;
@@ -44,7 +44,7 @@ export class LoadedPlugin {
     };
   }
 
-  /** A version that cannot be loaded leaves the one before it in use. @returns why it cannot */
+  /** Loads the plugin's module. On failure, keeps the previous version and returns the error message. */
   async load(): Promise<string | null> {
     const { name, module, args } = this.settings;
     const { modules } = this.#deps;
@@ -62,7 +62,7 @@ export class LoadedPlugin {
     }
   }
 
-  /** Undefined: it does not take part in that point, or has failed. @param nodes how many `call` asks about */
+  /** Calls the plugin; undefined if it lacks the extension point or fails. @param nodes how many nodes `call` covers */
   ask<T>(point: Point, pod: Readonly<Pod>, call: (plugin: SchedulerPlugin) => T, nodes = 0): T | undefined {
     const plugin = this.#plugin;
     if (plugin[point] === undefined) return undefined;

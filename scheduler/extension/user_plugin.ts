@@ -1,6 +1,6 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 
-/** A node as the scheduler sees it, with the pods that are on their way there. */
+/** A node as the scheduler sees it, including pods that are still being bound to it. */
 export interface SchedulerNode {
   readonly name: string;
   readonly node: Readonly<Node>;
@@ -10,7 +10,7 @@ export interface SchedulerNode {
   readonly requested: { readonly cpu: number; readonly memory: number };
 }
 
-/** A text says why not. */
+/** A non-empty string rejects the pod and gives the reason. Any other value accepts it. */
 type Refusal = string | null | undefined | void;
 type Later<T> = T | Promise<T>;
 
@@ -24,22 +24,22 @@ export interface SchedulerPlugin<FilterState = unknown, ScoreState = unknown> {
   queueSort?(pod: Readonly<Pod>): number;
   preFilter?(pod: Readonly<Pod>, nodes: readonly SchedulerNode[]): FilterState;
   filter?(pod: Readonly<Pod>, node: SchedulerNode, state: FilterState): Refusal;
-  /** For a pod that fits nowhere and that DefaultPreemption cannot help: which pods of which node to end. */
+  /** Chooses a node and victims for an unschedulable pod that DefaultPreemption cannot help. */
   postFilter?(
     pod: Readonly<Pod>,
     nodes: readonly SchedulerNode[],
   ): { readonly node: string; readonly victims: readonly Readonly<Pod>[] } | undefined;
   preScore?(pod: Readonly<Pod>, nodes: readonly SchedulerNode[]): ScoreState;
-  /** From 0 to 100, unless `normalizeScore` brings it there. */
+  /** Returns a score from 0 to 100, or any number if `normalizeScore` maps it to that range. */
   score?(pod: Readonly<Pod>, node: SchedulerNode, state: ScoreState): number;
   normalizeScore?(scores: readonly number[]): readonly number[];
   reserve?(pod: Readonly<Pod>, node: string): Refusal;
-  /** The pod is not bound after all. */
+  /** Called when a reserved pod ends up not being bound. */
   unreserve?(pod: Readonly<Pod>, node: string): void;
-  /** The pod keeps its reservation, and others are scheduled, while this and the next take their time. */
+  /** This and `preBind` may be asynchronous. The pod keeps its reservation while other pods are scheduled. */
   permit?(pod: Readonly<Pod>, node: string): Later<Refusal>;
   preBind?(pod: Readonly<Pod>, node: string): Later<Refusal>;
-  /** True: it has bound the pod itself. */
+  /** Returns true if the plugin bound the pod itself. */
   bind?(pod: Readonly<Pod>, node: string): Later<boolean>;
   postBind?(pod: Readonly<Pod>, node: string): Later<void>;
 }

@@ -1,7 +1,7 @@
 import { resultWords, type ScoreEngine, type ScoreRequest, type ScoreWeights } from "../../asm/mod.ts";
 import type { Kernel } from "./scalar_kernel.ts";
 
-/** Nodes a block: about the root of a large cluster, where one block costs as much as a look at all blocks' sums. */
+/** Nodes per block: about √n for a large cluster, which balances rescanning a block against combining all blocks. */
 const blockNodes = 64;
 
 interface Block {
@@ -17,8 +17,8 @@ interface Block {
 }
 
 /**
- * Runs the kernel block by block and keeps what each block came to. For a pod like the one before it, as a controller's
- * are, only the blocks in which a node has changed are worked out again.
+ * Runs the kernel in blocks of nodes and caches each block's result. For consecutive similar pods, such as a
+ * controller's replicas, only blocks with a changed node are recomputed.
  */
 export class Blocks {
   readonly #kernel: Kernel;
@@ -33,7 +33,7 @@ export class Blocks {
     this.#result = result;
   }
 
-  /** Nothing that is kept holds any more. @param isOne all nodes as one block, which is quicker where nothing will be kept */
+  /** Discards all cached results. @param isOne use a single block, which is faster if results will not be reused */
   reset(count: number, isOne: boolean): void {
     const size = isOne ? Math.max(count, 1) : blockNodes;
     this.#blocks = [];

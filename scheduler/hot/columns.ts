@@ -16,8 +16,8 @@ interface Slot {
 }
 
 /**
- * The snapshot as columns in the engine's memory. `sync` rewrites only the nodes that changed; `slot` re-evaluates the
- * plugins behind it only where labels, taints or `unschedulable` changed since that signature was last asked for.
+ * Stores the snapshot as columns in the engine's memory. `sync` rewrites only changed nodes. `slot` reruns a
+ * signature's plugins only on nodes whose labels, taints or `unschedulable` changed since its last use.
  */
 export class Columns {
   readonly #profile: Profile;
@@ -42,16 +42,16 @@ export class Columns {
     return this.#engine;
   }
 
-  /** Nodes held; the columns beyond, up to the next multiple of four, are marked absent. */
+  /** The number of nodes. The padding up to the next multiple of four is marked absent. */
   get count(): number {
     return this.#count;
   }
 
-  /** Takes over what changed. @returns the indexes of those nodes */
+  /** Copies the changed nodes from the snapshot. @returns their indexes */
   sync(snapshot: Snapshot): readonly number[] {
     const { nodes } = snapshot;
     const changed = snapshot.takeDirty(this.#profile.name);
-    // A profile of this name may have been here before.
+    // Write all nodes on the first sync, since an earlier profile of this name may have consumed the dirty set.
     const dirty = this.#count === 0 ? nodes.keys() : changed;
     this.#count = nodes.length;
     if (nodes.length > this.#engine.capacity) {
@@ -91,7 +91,7 @@ export class Columns {
     return must(this.#engine.columns[column], "every column exists");
   }
 
-  /** Whether a node's allocatable holds the request: NodeResourcesFit's `preemptible`, without reading the node's objects. */
+  /** Returns a test of whether the request fits an empty node: NodeResourcesFit's `preemptible`, using only columns. */
   isLargeEnoughFor({ cpu, memory, ephemeral }: ScoreRequest): (index: number) => boolean {
     const cpus = this.#column(nodeColumns.allocCpu);
     const memories = this.#column(nodeColumns.allocMemory);
@@ -100,7 +100,7 @@ export class Columns {
       cpu <= (cpus[index] ?? 0) && memory <= (memories[index] ?? 0) && ephemeral <= (ephemerals[index] ?? 0);
   }
 
-  /** The slot that holds the pod's signature, evaluated anew where needed. */
+  /** Returns the slot for the pod's signature, refreshing its stale entries. */
   slot(snapshot: Snapshot, pod: PodInfo): number {
     let slot = this.#slots.get(pod.signature);
     if (slot === undefined) {
@@ -115,7 +115,7 @@ export class Columns {
     return slot.index;
   }
 
-  /** An unused slot, else that of the signature not asked for the longest. */
+  /** Returns an unused slot, or evicts the least recently used one. */
   #freeSlot(): number {
     if (this.#slots.size < this.#engine.slots) return this.#slots.size;
     let oldest: [string, Slot] | undefined;
@@ -135,7 +135,7 @@ export class Columns {
     }));
     for (const node of nodes) {
       if (node.staticVersion <= slot.staticVersion) continue;
-      // Each pod of a DaemonSet has a signature of its own, and one node.
+      // Skip nodes excluded by PreFilter. This matters for DaemonSets, whose pods each have a signature and one node.
       if (only?.has(node.name) === false) {
         columns.code[node.index] = outsideCode;
         continue;
@@ -143,11 +143,11 @@ export class Columns {
       columns.code[node.index] = checks.find(({ check }) => check(node).length > 0)?.code ?? 0;
       for (const { column, score } of this.#scores) columns[column][node.index] = score.raw(pod, node);
     }
-    // The kernels work on four nodes at a time: what lies behind the last node must not be feasible.
+    // The kernel processes four nodes at a time, so mark the padding after the last node as infeasible.
     columns.code.fill(codeAbsent, nodes.length, Math.ceil(nodes.length / 4) * 4);
   }
 
-  /** Fills the `extra` column with extended resources that are short. @returns whether the pod asks for any */
+  /** Fills the `extra` column with extended resource shortages. @returns whether the pod requests any */
   extra(snapshot: Snapshot, pod: PodInfo): boolean {
     if (pod.request.extended.length === 0) return false;
     const { extra } = this.#engine;

@@ -8,7 +8,7 @@ import { Columns } from "./columns.ts";
 import { PerNodePlugins, type Share } from "./per_node_plugins.ts";
 import { scalarKernel } from "./scalar_kernel.ts";
 
-/** How long filter and score take, in the unit of `now`. */
+/** Receives the durations of filtering and scoring, in the unit of `now`. */
 export interface KernelTimes {
   now(): number;
   filtered(took: number): void;
@@ -16,8 +16,8 @@ export interface KernelTimes {
 }
 
 /**
- * Filters and scores in columns, and one by one where a plugin compiles to none. One evaluator serves one snapshot.
- * @param kind `wasm`, or `twin` for the same work in TypeScript @param times told of every evaluation; null: nobody is
+ * Returns the fast evaluator for one snapshot. Compiled plugins run on columns; the others run node by node.
+ * @param kind `wasm`, or `twin` for the TypeScript equivalent @param times receives timings; null disables them
  */
 export function hotEvaluator(
   profile: Profile,
@@ -33,7 +33,7 @@ export function hotEvaluator(
     return { engine, kernel, blocks: new Blocks(kernel, engine) };
   };
   let runners = runnersOf(columns.engine);
-  /** The pod for which the columns hold the kernel's results and nothing else, and how many like it came before it. */
+  /** The previous pod, if the columns hold only its kernel results, and the number of similar pods before it. */
   let last: PodInfo | null = null;
   let run = 0;
   let staticVersion = -1;
@@ -64,7 +64,7 @@ export function hotEvaluator(
       } else scores.fill(-1, 0, count);
       if (times !== null) {
         times.filtered(filteredAt - startedAt);
-        // As upstream: where no node is left, nothing is scored.
+        // As upstream, scoring is skipped if no node is feasible.
         if (feasible > 0) times.scored(times.now() - filteredAt);
       }
       const best = feasible > 0 ? word(resultWords.best) : -1;
@@ -99,7 +99,7 @@ export function hotEvaluator(
   };
 }
 
-/** To the kernel. */
+/** Returns whether the kernel would compute the same results for both pods. */
 function areAlike({ signature, request: a }: PodInfo, { signature: other, request: b }: PodInfo): boolean {
   return a.cpu === b.cpu && a.memory === b.memory && a.ephemeral === b.ephemeral && a.any === b.any &&
     a.nonZeroCpu === b.nonZeroCpu && a.nonZeroMemory === b.nonZeroMemory &&

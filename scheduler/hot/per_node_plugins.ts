@@ -12,8 +12,8 @@ export type Share = (node: NodeInfo) => number;
 const nothing: ReadonlyMap<string, Share> = new Map();
 
 /**
- * The plugins that compile to no column, asked about one node after the other and only for the pods that concern them.
- * What they say is written where the kernel wrote, as if it had asked them too.
+ * Runs the plugins that have no kernel column, node by node and only for pods that they apply to. Their results are
+ * merged into the kernel's output arrays.
  */
 export class PerNodePlugins {
   readonly #profile: Profile;
@@ -28,7 +28,7 @@ export class PerNodePlugins {
     this.#scores = profile.scores.filter(({ compiles }) => compiles === null);
   }
 
-  /** After the kernel's `filter`: a node keeps the reason of the plugin that comes first in the profile. @returns whether any was asked */
+  /** Call after the kernel's `filter`. The earliest rejecting plugin sets a node's code. @returns whether any ran */
   filter(snapshot: Snapshot, pod: PodInfo, engine: ScoreEngine, slot: number): boolean {
     const { nodes, nominations } = snapshot;
     const { reasons } = engine;
@@ -41,7 +41,7 @@ export class PerNodePlugins {
       wasAsked = true;
       for (const node of nodes) {
         const before = reasons[node.index] ?? 0;
-        // Nobody comes before the preselection, which has no filter.
+        // Keep a rejection by an earlier filter, or by PreFilter, which counts as code 0.
         if (before !== 0 && (this.#profile.filterOf(before)?.code ?? 0) < code) continue;
         if (check(node).length > 0) reasons[node.index] = code;
       }
@@ -53,7 +53,7 @@ export class PerNodePlugins {
       for (const name of nominations.nodes()) {
         const node = snapshot.node(name);
         if (node === undefined || reasons[node.index] !== 0 || read(node.index, headroom.nominated) === 0) continue;
-        // Mostly the sums show that the node is taken, and no filter has to be asked.
+        // The resource totals usually show that the node is full, which avoids running the filters.
         reasons[node.index] = (isFitFirst && bitsAmongNominated(pod, read, node.index)) || filterRunner.code(node);
       }
     }
@@ -61,7 +61,7 @@ export class PerNodePlugins {
     return wasAsked;
   }
 
-  /** Not in the signature's column: it may depend on anything, such as the pod's claims. @returns whether there is one */
+  /** Applies PreFilter, whose inputs (such as claims) are not in the signature. @returns whether it restricts nodes */
   #preselect(snapshot: Snapshot, pod: PodInfo, reasons: Int32Array): boolean {
     const only = this.#profile.preselect(pod, snapshot).nodes;
     if (only === null) return false;
@@ -74,7 +74,7 @@ export class PerNodePlugins {
     return true;
   }
 
-  /** After the kernel's `score`. @returns by the names of the plugins that had something to say */
+  /** Adds these plugins' scores after the kernel's `score`. @returns a score lookup for each plugin that applied */
   score(snapshot: Snapshot, pod: PodInfo, { reasons, scores, result }: ScoreEngine): ReadonlyMap<string, Share> {
     let shares: Map<string, Share> | undefined;
     let fitting: readonly NodeInfo[] | undefined;

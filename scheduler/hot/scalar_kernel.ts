@@ -14,8 +14,8 @@ import { leastRequested } from "../plugins/node_resources_fit.ts";
 export type Kernel = Pick<ScoreEngine, "filter" | "score" | "pick">;
 
 /**
- * asm/assembly/score.ts in TypeScript, over the same columns, writing to the same places: what its results are compared
- * with bit by bit, and its speed. Where WASM takes four nodes at a time, this takes one.
+ * A scalar TypeScript port of asm/assembly/score.ts that uses the same memory. It is the baseline for checking the WASM
+ * kernel's results bit for bit, and its speed. WASM handles four nodes at a time; this handles one.
  */
 export function scalarKernel(engine: ScoreEngine): Kernel {
   const column = (index: number): Float64Array => engine.columns[index] ?? new Float64Array(0);
@@ -32,7 +32,7 @@ export function scalarKernel(engine: ScoreEngine): Kernel {
   const balance = column(nodeColumns.balance);
   const { reasons, scores, extra, result } = engine;
 
-  // Every index below `count` is inside every column; `as number` says so where the compiler cannot.
+  // All indexes below `count` are in range, so the `as number` casts are safe.
   function fit(i: number, request: ScoreRequest): number {
     let bits = (usedPods[i] as number) + 1 > (allocPods[i] as number) ? bitPods : 0;
     if (!request.any) return bits;

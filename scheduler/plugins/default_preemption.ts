@@ -16,10 +16,12 @@ import type { Listers } from "../core/listers.ts";
 
 const notHelpful = "Preemption is not helpful for scheduling";
 const noVictims = "No preemption victims found for incoming pod";
-/** Sums show that a pod does not fit, but the words for it are the filters'. */
+/** A sentinel for a node rejected by resource totals alone. Getting the messages requires running the filters. */
 const unexplained: readonly string[] = [];
 
-/** The search ends with so many nodes to choose from: the larger of a share of those where it might help, and a number. */
+/**
+ * The search stops after finding this many candidates: the larger of the percentage of eligible nodes and the absolute.
+ */
 export interface DefaultPreemptionArgs {
   readonly minCandidateNodesPercentage?: number;
   readonly minCandidateNodesAbsolute?: number;
@@ -27,18 +29,18 @@ export interface DefaultPreemptionArgs {
 
 interface Candidate {
   readonly node: NodeInfo;
-  /** The most important first. */
+  /** Sorted by importance, highest first. */
   readonly victims: readonly PodInfo[];
-  /** The costs of preempting on this node, the weightiest first. */
+  /** The costs of preempting on this node, compared lexicographically. */
   readonly harm: readonly [budgetsBroken: number, ...number[]];
 }
 
-/** Frees resources by preempting as few and as unimportant pods as will do. Disruption budgets are kept where there is a choice. */
+/** Frees resources by preempting the fewest and least important pods. It respects disruption budgets if possible. */
 export function defaultPreemption(args: DefaultPreemptionArgs = {}): Plugin {
   return {
     name: "DefaultPreemption",
     postFilter(attempt) {
-      const obstacle = whyNot(attempt);
+      const obstacle = ineligibilityReason(attempt);
       return obstacle === null
         ? search(attempt, args)
         : { kind: "wait", message: `preemption: not eligible due to ${obstacle}.` };
@@ -46,7 +48,7 @@ export function defaultPreemption(args: DefaultPreemptionArgs = {}): Plugin {
   };
 }
 
-function whyNot({ filterRunner, evaluation }: FailedAttempt): string | null {
+function ineligibilityReason({ filterRunner, evaluation }: FailedAttempt): string | null {
   const { pod, snapshot } = filterRunner;
   if (pod.pod.spec?.preemptionPolicy === "Never") return "preemptionPolicy=Never";
   const nomination = snapshot.nominations.of(pod.uid);
@@ -64,25 +66,28 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
   const { pod, snapshot } = filterRunner;
   const nodeAt = (index: number) => must(snapshot.nodes[index], "the nodes are dense");
   // The loop goes by index, because most nodes' objects are never needed, and each is a cache miss.
-  const hopeful: number[] = [];
+  const eligibleNodes: number[] = [];
   for (let index = 0; index < snapshot.nodes.length; index++) {
-    const isHopeful = evaluation.isPreemptible(index) ??
+    const isEligible = evaluation.isPreemptible(index) ??
       filterRunner.isPreemptible(evaluation.reason(index), nodeAt(index));
-    if (isHopeful) hopeful.push(index);
+    if (isEligible) eligibleNodes.push(index);
   }
   const reasons = new Map<string, number>();
-  adjust(reasons, notHelpful, snapshot.nodes.length - hopeful.length);
+  adjust(reasons, notHelpful, snapshot.nodes.length - eligibleNodes.length);
   let best: Candidate | null = null;
-  if (hopeful.length === 0 || !snapshot.hasBelow(pod.priority)) adjust(reasons, noVictims, hopeful.length);
+  if (eligibleNodes.length === 0 || !snapshot.hasBelow(pod.priority)) adjust(reasons, noVictims, eligibleNodes.length);
   else {
-    let wanted = Math.max(Math.floor(hopeful.length * minCandidateNodesPercentage / 100), minCandidateNodesAbsolute);
-    const first = random.int(hopeful.length);
+    let wanted = Math.max(
+      Math.floor(eligibleNodes.length * minCandidateNodesPercentage / 100),
+      minCandidateNodesAbsolute,
+    );
+    const first = random.int(eligibleNodes.length);
     const sums = new TrialBySums();
     const isTooSmall = tooSmallFor(filterRunner);
     const tally = (texts: readonly string[]) => texts.forEach((text) => adjust(reasons, text, 1));
     const unexplainedNodes: number[] = [];
-    for (let i = 0; i < hopeful.length; i++) {
-      const index = must(hopeful[(first + i) % hopeful.length], "the index is in range");
+    for (let i = 0; i < eligibleNodes.length; i++) {
+      const index = must(eligibleNodes[(first + i) % eligibleNodes.length], "the index is in range");
       const found = isTooSmall(index) ? unexplained : selectVictims(
         filterRunner,
         nodeAt(index),
@@ -93,7 +98,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
         else tally(found);
         continue;
       }
-      if (best === null || isMilder(found, best)) best = found;
+      if (best === null || isCheaper(found, best)) best = found;
       if (--wanted <= 0 && best.harm[0] === 0) break;
     }
     // The reasons are only reported if no candidate was found.
@@ -106,7 +111,9 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
   return { kind: "none", message: `preemption: ${noneAvailable(snapshot.nodes.length, reasons)}` };
 }
 
-/** Whether the remaining and the nominated pods leave too little of a node: known without asking the filters. */
+/**
+ * Returns a quick test, without filters, for nodes that are too small even after preempting all lower-priority pods.
+ */
 function tooSmallFor({ pod, snapshot }: PodFilters): (index: number) => boolean {
   const { cpu, memory } = pod.request;
   const read = snapshot.headroomOf(pod);
@@ -114,7 +121,7 @@ function tooSmallFor({ pod, snapshot }: PodFilters): (index: number) => boolean 
     cpu > Math.max(read(index, headroom.mostCpu), 0) || memory > Math.max(read(index, headroom.mostMemory), 0);
 }
 
-/** A node from which pods are taken, and to which they are returned, to see whether the pod would fit. */
+/** Simulates removing pods from a node and adding them back, to test whether the preemptor fits. */
 interface Trial {
   suppose(other: PodInfo, sign: 1 | -1): void;
   fits(): boolean;
@@ -127,16 +134,15 @@ function trialByFilters(filterRunner: PodFilters, node: NodeInfo): Trial {
   };
 }
 
-/** The same for a node that only NodeResourcesFit objects to, without changing the snapshot or calling a filter. */
+/** A faster trial for a node that only NodeResourcesFit rejects. It neither changes the snapshot nor runs filters. */
 class TrialBySums implements Trial {
-  // These fields hold the resources that are left with the pod on the node. One that it does not request is never
-  // short.
+  // The resources left with the preemptor on the node. Those that it does not request are Infinity.
   #cpu = 0;
   #memory = 0;
   #ephemeral = 0;
   #pods = 0;
 
-  /** One object serves all nodes of a search, because V8 allocates each floating-point field by itself. */
+  /** Resets the trial for a node. One instance is reused, because V8 heap-allocates each floating-point field. */
   start({ pod, snapshot }: PodFilters, { name, allocatable, used, pods }: NodeInfo): this {
     const { cpu, memory, ephemeral } = pod.request;
     this.#cpu = cpu > 0 ? allocatable.cpu - used.cpu - cpu : Infinity;
@@ -159,27 +165,29 @@ class TrialBySums implements Trial {
   }
 }
 
-/** Supposes all weaker pods gone, then lets each stay that can. @returns or why that would not do */
+/** Removes all lower-priority pods, then adds back each that still fits. @returns a candidate, or rejection reasons */
 function selectVictims(
   filterRunner: PodFilters,
   node: NodeInfo,
   sums: TrialBySums | null,
 ): Candidate | readonly string[] {
   const { pod, snapshot } = filterRunner;
-  const weaker = podsByImportance(node).filter(({ priority }) => priority < pod.priority);
-  if (weaker.length === 0) return [noVictims];
+  const lowerPriorityPods = podsByImportance(node).filter(({ priority }) => priority < pod.priority);
+  if (lowerPriorityPods.length === 0) return [noVictims];
   const trial = sums?.start(filterRunner, node) ?? trialByFilters(filterRunner, node);
-  for (const other of weaker) trial.suppose(other, -1);
+  for (const other of lowerPriorityPods) trial.suppose(other, -1);
   if (!trial.fits()) {
     if (sums !== null) return unexplained;
     const texts = filterRunner.texts(filterRunner.code(node), node);
-    for (const other of weaker) trial.suppose(other, 1);
+    for (const other of lowerPriorityPods) trial.suppose(other, 1);
     return texts;
   }
-  const guarded = beyondBudgets(weaker, snapshot.listers);
+  const guarded = beyondBudgets(lowerPriorityPods, snapshot.listers);
   const victims: PodInfo[] = [];
   for (
-    const other of guarded.length === 0 ? weaker : [...guarded, ...weaker.filter((each) => !guarded.includes(each))]
+    const other of guarded.length === 0
+      ? lowerPriorityPods
+      : [...guarded, ...lowerPriorityPods.filter((each) => !guarded.includes(each))]
   ) {
     trial.suppose(other, 1);
     if (trial.fits()) continue;
@@ -187,22 +195,22 @@ function selectVictims(
     victims.push(other);
   }
   for (const victim of victims) trial.suppose(victim, 1);
-  if (guarded.length > 0) victims.sort((a, b) => weaker.indexOf(a) - weaker.indexOf(b));
+  if (guarded.length > 0) victims.sort((a, b) => lowerPriorityPods.indexOf(a) - lowerPriorityPods.indexOf(b));
   const foremost = victims[0];
   if (foremost === undefined) return [noVictims];
   const broken = victims.filter((each) => guarded.includes(each)).length;
-  // Shifted, so that one more victim is worse even when its priority is negative.
+  // Offset the priorities to be non-negative, so that each extra victim increases the sum.
   const priorities = victims.reduce((sum, { priority }) => sum + priority + 2 ** 31, 0);
   return { node, victims, harm: [broken, foremost.priority, priorities, victims.length, -foremost.startedAt] };
 }
 
-function isMilder({ harm }: Candidate, than: Candidate): boolean {
+function isCheaper({ harm }: Candidate, than: Candidate): boolean {
   let at = 0;
   while (at < harm.length - 1 && harm[at] === than.harm[at]) at++;
   return (harm[at] ?? 0) < (than.harm[at] ?? 0);
 }
 
-/** Returns the pods that a disruption budget could not spare if all went, in their order. */
+/** Returns the pods whose eviction would violate a disruption budget, if all pods were evicted in order. */
 function beyondBudgets(pods: readonly PodInfo[], listers: Listers): PodInfo[] {
   if (pods.every(({ namespace }) => listers.budgets(namespace).length === 0)) return [];
   const spent = new Map<object, number>();

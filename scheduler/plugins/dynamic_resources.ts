@@ -8,17 +8,17 @@ import { claimsOf, deviceRequestsOf, type DeviceSources, type Subrequest } from 
 import type { PodInfo } from "../core/node_info.ts";
 import { extremes, normalized, passes, type Plugin } from "../core/plugin.ts";
 
-/** The API's bound for `firstAvailable`. */
+/** The API's limit on `firstAvailable` entries. */
 const waysMax = 8;
 
 interface Needs {
   readonly claims: readonly Claim[];
   readonly deviceRequests: readonly (readonly Subrequest[])[];
-  /** Devices for the claims that have none yet, or why the node will not do. */
+  /** Allocates devices on a node for the unallocated claims, or returns why that is impossible. */
   on(node: Readonly<Node>): readonly Choice[] | string;
 }
 
-/** Null: the pod has no claims. */
+/** Returns a pod's device requirements, or null if it has no claims. */
 function needsOf({ pod, uid }: PodInfo, sources: DeviceSources): Needs | null {
   if (!pod.spec?.resourceClaims?.length) return null;
   const never = (reason: string) => ({ claims: [], deviceRequests: [], on: () => reason });
@@ -47,7 +47,7 @@ function isUsableOn(claim: Claim, node: Readonly<Node>, { inventory }: DeviceSou
   return selector === undefined || matchesNodeSelector(selector, node);
 }
 
-/** A pod runs where its ResourceClaims have or can get their devices; rather where they get their first choice. */
+/** Filters for nodes where a pod's ResourceClaims can be satisfied, preferring earlier `firstAvailable` choices. */
 export const dynamicResources = {
   name: "DynamicResources",
   preEnqueue(pod, { listers: { devices } }) {

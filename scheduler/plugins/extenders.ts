@@ -1,6 +1,6 @@
 import { passes, type Plugin } from "../core/plugin.ts";
 
-/** Lets what extenders have said of a pod count like any plugin's word. `extension/consult.ts` asks them. */
+/** Applies the extenders' results as a regular plugin. `extension/call_extenders.ts` makes the HTTP calls. */
 export const extenders = {
   name: "Extenders",
   filter: {

@@ -1,7 +1,7 @@
 import { groupOf } from "../core/node_info.ts";
 import type { Plugin } from "../core/plugin.ts";
 
-/** A gang's pods wait until there are enough of them. `core/gang.ts` then places them together. @see KEP-4671 */
+/** Gates a gang's pods until enough of them exist. `core/gang.ts` then places them together. @see KEP-4671 */
 export const gangScheduling = {
   name: "GangScheduling",
   preEnqueue(pod, { listers, groups }) {
@@ -15,6 +15,6 @@ export const gangScheduling = {
       ? "waiting for minCount pods from a gang to appear in scheduling queue"
       : null;
   },
-  // An event that wakes one pod of a gang has all of them tried again.
+  // No hint is needed: waking any one pod of a gang retries all of them.
   hint: () => false,
 } satisfies Plugin;

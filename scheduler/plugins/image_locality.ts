@@ -1,10 +1,14 @@
 import { maxNodeScore, type Plugin } from "../core/plugin.ts";
 
-/** Below this a pull is too quick to matter; above the other, for each container, all are equally slow. */
+/**
+ * The image size range for scoring. Smaller pulls are negligible; larger ones (per container) count as equally slow.
+ */
 const leastBytes = 23 * 1024 * 1024;
 const mostBytes = 1000 * 1024 * 1024;
 
-/** Prefers nodes that have the pod's images; the less, the fewer have them, or all pods would go to the first that did. */
+/**
+ * Prefers nodes that have the pod's images, scaled by how widespread each is, so that pods do not pile onto one node.
+ */
 export const imageLocality = {
   name: "ImageLocality",
   score: {

@@ -11,12 +11,12 @@ const notApart = ["node(s) didn't match pod anti-affinity rules"];
 const notWanted = ["node(s) didn't satisfy existing pods anti-affinity rules"];
 
 export interface InterPodAffinityArgs {
-  /** How much it counts that a pod which runs already requires one like this beside it. */
+  /** The score weight of an existing pod's required affinity term that matches the incoming pod. */
   readonly hardPodAffinityWeight?: number;
   readonly ignorePreferredTermsOfExistingPods?: boolean;
 }
 
-/** Pods that must, or would rather, be in one topology domain with others or not; their terms hold both ways. */
+/** Implements required and preferred pod affinity and anti-affinity, including existing pods' terms about this pod. */
 export function interPodAffinity(args: InterPodAffinityArgs = {}): Plugin {
   return {
     name: "InterPodAffinity",
@@ -29,22 +29,22 @@ export function interPodAffinity(args: InterPodAffinityArgs = {}): Plugin {
 function prepareCheck(pod: PodInfo, cluster: Snapshot): Check | null {
   if (pod.terms.length + cluster.topologyCounts.terms.size === 0) return null;
   const required = pod.terms.filter(({ kind }) => kind === "together");
-  // As upstream: one and the same pod must satisfy all of them.
-  const together = required.map((term) => spokenOf(required, term.topologyKey, cluster));
+  // As upstream, a single existing pod must match all required affinity terms.
+  const together = required.map((term) => countMatchingPods(required, term.topologyKey, cluster));
   const apart = pod.terms.filter(({ kind }) => kind === "apart").map((term) =>
-    spokenOf([term], term.topologyKey, cluster)
+    countMatchingPods([term], term.topologyKey, cluster)
   );
   const against = termsAbout(pod, cluster).filter(({ kind }) => kind === "apart").map((term) =>
-    holdersOf(term, cluster)
+    countPodsWithTerm(term, cluster)
   );
   if (together.length + apart.length + against.length === 0) return null;
-  const wantsItsLike = required.every((term) => termMatchesPod(term, pod.pod, cluster.listers.namespaceLabels));
+  const matchesOwnTerms = required.every((term) => termMatchesPod(term, pod.pod, cluster.listers.namespaceLabels));
   return (node) => {
     for (const tally of together) {
       const count = tally.at(node);
       if (count > 0) continue;
-      // The first of pods that want to be with each other has nobody to be with.
-      if (count < 0 || !wantsItsLike || together.some(({ total }) => total > 0)) return notTogether;
+      // Allow the first pod of a group with affinity to itself, which has no matching pod yet.
+      if (count < 0 || !matchesOwnTerms || together.some(({ total }) => total > 0)) return notTogether;
     }
     for (const tally of apart) if (tally.at(node) > 0) return notApart;
     for (const tally of against) if (tally.at(node) > 0) return notWanted;
@@ -58,10 +58,10 @@ function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs
   const own = pod.terms.filter(({ kind }) => kind === "preferred");
   if (own.length === 0 && ignorePreferredTermsOfExistingPods) return null;
   const pulls = [
-    ...own.map((term) => ({ weight: term.weight, tally: spokenOf([term], term.topologyKey, cluster) })),
+    ...own.map((term) => ({ weight: term.weight, tally: countMatchingPods([term], term.topologyKey, cluster) })),
     ...termsAbout(pod, cluster).map((term) => ({
       weight: term.kind === "together" ? hardPodAffinityWeight : term.weight,
-      tally: holdersOf(term, cluster),
+      tally: countPodsWithTerm(term, cluster),
     })),
   ].filter(({ weight, tally }) => weight !== 0 && tally.total > 0);
   if (pulls.length === 0) return null;
@@ -77,7 +77,11 @@ function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs
 }
 
 /** Counts the pods that match all these terms. */
-function spokenOf(terms: readonly Term[], topologyKey: string, { topologyCounts, listers }: Snapshot): DomainCounts {
+function countMatchingPods(
+  terms: readonly Term[],
+  topologyKey: string,
+  { topologyCounts, listers }: Snapshot,
+): DomainCounts {
   return topologyCounts.tally({
     id: `spoken of ${topologyKey} ${terms.map(({ id }) => id)}`,
     topologyKey,
@@ -86,7 +90,7 @@ function spokenOf(terms: readonly Term[], topologyKey: string, { topologyCounts,
 }
 
 /** Counts the pods that have this term. */
-function holdersOf({ id, topologyKey }: Term, { topologyCounts }: Snapshot): DomainCounts {
+function countPodsWithTerm({ id, topologyKey }: Term, { topologyCounts }: Snapshot): DomainCounts {
   return topologyCounts.tally({
     id,
     topologyKey,
@@ -99,20 +103,22 @@ function termsAbout({ pod }: PodInfo, { topologyCounts, listers }: Snapshot): Te
 }
 
 function hint(pod: PodInfo, event: ClusterEvent): boolean {
-  // Namespaces aside: a needless attempt does no harm.
-  const says = (one: PodInfo, wanted: Term["kind"], other: PodInfo) =>
+  // Namespaces are ignored here, since an unnecessary retry is harmless.
+  const hasTermMatching = (one: PodInfo, wanted: Term["kind"], other: PodInfo) =>
     one.terms.some(({ kind, pods }) =>
       kind === wanted && pods !== undefined && matchesSelector(pods, other.pod.metadata?.labels)
     );
   const wasInTheWay = (other: PodInfo) =>
-    says(pod, "apart", other) || says(other, "apart", pod) || says(pod, "together", other);
+    hasTermMatching(pod, "apart", other) || hasTermMatching(other, "apart", pod) ||
+    hasTermMatching(pod, "together", other);
   switch (event.kind) {
     case "AssignedPodAdd":
-      return says(pod, "together", event.pod);
+      return hasTermMatching(pod, "together", event.pod);
     case "AssignedPodDelete":
       return wasInTheWay(event.pod);
     case "AssignedPodUpdate":
-      return event.old.likeness !== event.pod.likeness && (wasInTheWay(event.old) || says(pod, "together", event.pod));
+      return event.old.likeness !== event.pod.likeness &&
+        (wasInTheWay(event.old) || hasTermMatching(pod, "together", event.pod));
     default:
       return event.kind !== "StorageChange";
   }

@@ -19,7 +19,7 @@ import { volumeBinding } from "./volume_binding.ts";
 import { volumeRestrictions } from "./volume_restrictions.ts";
 import { volumeZone } from "./volume_zone.ts";
 
-/** In upstream's order: a node's reasons are those of the first plugin that rejects it. */
+/** The default plugins in upstream's order, which matters because a node reports only its first rejection. */
 export const plugins: readonly Plugin[] = [
   schedulingGates,
   nodeUnschedulable,

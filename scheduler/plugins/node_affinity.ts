@@ -3,10 +3,10 @@ import { compileAffinity, matchesRequired, preferredWeight } from "../../api/nod
 import type { Plugin } from "../core/plugin.ts";
 
 const reason = "node(s) didn't match Pod's node affinity/selector";
-/** No name satisfies all fields of any term: the pod can run nowhere. */
+/** Reported when no node name satisfies any term's `matchFields`, so the pod can run nowhere. */
 const conflictReason = "pod affinity terms conflict";
 
-/** `spec.nodeSelector` and node affinity: what is required, and the summed weights of the preferred terms that hold. */
+/** Filters by `spec.nodeSelector` and required node affinity, and scores by the weights of matching preferred terms. */
 export const nodeAffinity = {
   name: "NodeAffinity",
   preFilter({ affinity: { nodeNames } }) {
@@ -37,7 +37,7 @@ export const nodeAffinity = {
   },
 } satisfies Plugin;
 
-/** With terms that hold for every pod of a profile, beside the pod's own. */
+/** Returns the NodeAffinity plugin with a profile's `addedAffinity` applied on top of each pod's own. */
 export function withAddedAffinity(terms: NodeAffinity): Plugin {
   const added = compileAffinity({ spec: { containers: [], affinity: { nodeAffinity: terms } } });
   const { filter, score } = nodeAffinity;

@@ -2,7 +2,7 @@ import type { Plugin } from "../core/plugin.ts";
 
 const reason = "node(s) didn't match the requested node name";
 
-/** A pod that names its node fits no other. */
+/** Rejects all nodes other than `spec.nodeName`, if that is set. */
 export const nodeName = {
   name: "NodeName",
   filter: {

@@ -3,7 +3,7 @@ import type { Plugin } from "../core/plugin.ts";
 
 const reason = "node(s) didn't have free ports for the requested pod ports";
 
-/** A host port is taken once on a node; 0.0.0.0 takes it on all addresses. */
+/** Rejects nodes where one of the pod's host ports is in use. 0.0.0.0 conflicts with every address. */
 export const nodePorts = {
   name: "NodePorts",
   filter: {

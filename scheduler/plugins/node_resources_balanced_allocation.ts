@@ -1,8 +1,8 @@
 import { maxNodeScore, type Plugin } from "../core/plugin.ts";
 
 /**
- * How alike the used shares of cpu and memory are: 100 when equal (or when the node lacks one of the two), 50 when one
- * is full and the other empty. The operations and their order are upstream's, so the rounding is too.
+ * Scores how equal cpu and memory utilization are: 100 if equal or if the node lacks one, 50 if one is full and the
+ * other empty. The arithmetic follows upstream's order, so that rounding matches.
  */
 export function balance(
   used: { readonly cpu: number; readonly memory: number },
@@ -16,7 +16,7 @@ export function balance(
 }
 
 /**
- * Prefers nodes whose balance the pod improves: 75 leaves it as it is, 100 turns the worst into the best.
+ * Prefers nodes whose balance the pod improves. The score is 75 for no change and 100 for the largest improvement.
  * @see kubernetes/kubernetes#135573, in v1.36
  */
 export const nodeResourcesBalancedAllocation = {

@@ -5,12 +5,12 @@ import { fitBits, fitWords, shortages } from "./shortages.ts";
 
 const nothing: Resources = { cpu: 0, memory: 0, ephemeral: 0, extended: new Map() };
 
-/** Whether an empty node of this size would do. */
+/** Returns whether the pod would fit on this node if it were empty. */
 function fitsEmpty(pod: PodInfo, node: Readonly<Node>): boolean {
   return shortages(pod, allocatableOf(node), nothing, 0).length === 0;
 }
 
-/** Whether the update gave more of something that the pod asks for. */
+/** Returns whether a node update increased a resource that the pod requests. */
 function grew(pod: PodInfo, old: Readonly<Node>, node: Readonly<Node>): boolean {
   const before = allocatableOf(old);
   const after = allocatableOf(node);
@@ -24,7 +24,7 @@ function grew(pod: PodInfo, old: Readonly<Node>, node: Readonly<Node>): boolean 
     );
 }
 
-/** Whether a pod on a node now takes less of something that `pod` asks for. */
+/** Returns whether an updated pod now requests less of a resource that `pod` requests. */
 function shrank(pod: PodInfo, old: PodInfo, changed: PodInfo): boolean {
   const { request } = pod;
   const less = (name: "cpu" | "memory" | "ephemeral") => request[name] > 0 && old.request[name] > changed.request[name];
@@ -39,7 +39,7 @@ export function leastRequested(requested: number, capacity: number): number {
   return Number((BigInt(capacity) - BigInt(requested)) * BigInt(maxNodeScore) / BigInt(capacity));
 }
 
-/** LeastAllocated: the mean of the free shares of cpu and memory after the pod. */
+/** Computes the LeastAllocated score: the mean free percentage of cpu and memory after adding the pod. */
 function leastAllocated(pod: PodInfo, { allocatable, nonZero }: NodeInfo): number {
   let sum = 0;
   let weights = 0;
@@ -55,14 +55,14 @@ function leastAllocated(pod: PodInfo, { allocatable, nonZero }: NodeInfo): numbe
 }
 
 /**
- * The node's allocatable must hold the requests of its pods and of this one, and one pod more. The emptier node is
- * better, counting 100m and 200 MiB for containers that ask for nothing; a resource that it does not have is left out.
+ * Rejects nodes without enough allocatable resources or pod slots, and prefers emptier nodes. Scoring assumes 100m and
+ * 200 MiB for containers without requests, and ignores resources that the node lacks.
  */
 export const nodeResourcesFit = {
   name: "NodeResourcesFit",
   filter: {
     reject: (pod, node) => shortages(pod, node.allocatable, node.used, node.pods.size),
-    /** Not when even the empty node is too small. */
+    /** Preemption cannot help if the pod would not fit even on the empty node. */
     preemptible(pod, { allocatable }) {
       const { request } = pod;
       return request.cpu <= allocatable.cpu && request.memory <= allocatable.memory &&

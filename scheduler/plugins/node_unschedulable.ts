@@ -4,7 +4,7 @@ import type { Plugin } from "../core/plugin.ts";
 
 const reason = "node(s) were unschedulable";
 
-/** `kubectl cordon` stands for this taint, so that pods may tolerate it. */
+/** `spec.unschedulable` is treated as this taint, so that pods can tolerate it. */
 const cordon: Taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
 /** A cordoned node takes only pods that tolerate the cordon. */

@@ -14,7 +14,7 @@ function ofVolume(volume: Readonly<PersistentVolume> | undefined): Attachable[] 
   return volume?.spec?.csi === undefined ? [] : [volume.spec.csi];
 }
 
-/** A claim without a volume will get one of its class's driver. */
+/** Returns a claim's CSI volume. An unbound claim counts as a future volume of its class's driver. */
 function ofClaim(key: string, { claims, volumes, classes }: VolumeSources): Attachable[] {
   const claim = claims.get(key);
   if (claim === undefined) return [];
@@ -24,7 +24,7 @@ function ofClaim(key: string, { claims, volumes, classes }: VolumeSources): Atta
   return driver === undefined ? [] : [{ driver, volumeHandle: `for ${key}` }];
 }
 
-/** A node takes as many volumes of a CSI driver as its CSINode says. One that several pods use counts once. */
+/** Enforces the per-driver volume limits in each node's CSINode. A volume shared by several pods counts once. */
 export const nodeVolumeLimits = {
   name: "NodeVolumeLimits",
   filter: {

@@ -12,13 +12,13 @@ const skewed = ["node(s) didn't match pod topology spread constraints"];
 const unlabelled = [`${skewed[0]} (missing required label)`];
 const hostname = "kubernetes.io/hostname";
 
-/** For pods of a Service or a controller that say nothing themselves. */
+/** The default constraints for pods that have none and belong to a Service or controller. */
 const systemDefaults: readonly TopologySpreadConstraint[] = [
   { topologyKey: hostname, maxSkew: 3, whenUnsatisfiable: "ScheduleAnyway" },
   { topologyKey: "topology.kubernetes.io/zone", maxSkew: 5, whenUnsatisfiable: "ScheduleAnyway" },
 ];
 
-/** Pods of one sort are spread evenly over topology domains. @param defaults in the place of Kubernetes's own @see KEP-895 */
+/** Spreads matching pods evenly across topology domains. @param defaults replace the system defaults @see KEP-895 */
 export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] = systemDefaults): Plugin {
   function constraintsOf(action: string): (pod: PodInfo, cluster: Snapshot) => readonly Spread[] {
     const otherwise = defaults.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === action);
@@ -37,7 +37,7 @@ export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] 
     },
     score: {
       weight: 2,
-      // Under Kubernetes's own defaults, pods are also spread over nodes that are in no zone.
+      // With the system defaults, nodes without a zone label are still scored.
       prepare: (pod, cluster) =>
         prepareRank(pod, soft(pod, cluster), cluster, pod.spread.length > 0 || defaults !== systemDefaults),
     },
@@ -63,7 +63,7 @@ function prepareCheck(pod: PodInfo, constraints: readonly Spread[], cluster: Sna
   };
 }
 
-/** @param needsAllKeys a node that lacks one of the labels is the worst */
+/** @param needsAllKeys if true, a node that lacks any of the topology labels scores 0 */
 function prepareRank(
   pod: PodInfo,
   constraints: readonly Spread[],
@@ -77,7 +77,7 @@ function prepareRank(
   return (feasible) => {
     const nodes = feasible.every(takesPart) ? feasible : feasible.filter(takesPart);
     const weighed = parts.map(({ tally, maxSkew, topologyKey }) => {
-      // Nodes without the label are one more domain. A pod more matters the more, the more domains there are.
+      // Nodes without the label form one extra domain. Each pod weighs more when there are more domains.
       const domains = topologyKey === hostname
         ? nodes.length
         : distinctDomains(tally.topology, nodes) + Number(nodes.some((node) => tally.at(node) < 0));
@@ -101,7 +101,7 @@ function prepareRank(
   };
 }
 
-/** @param keys labels that a node needs for its pods to count */
+/** Counts the pods that match a constraint. @param keys the labels that a node needs for its pods to count */
 function tallyOf(
   pod: PodInfo,
   constraint: Spread,
@@ -127,7 +127,7 @@ function tallyOf(
       pod.signature,
     ]),
     topologyKey,
-    // As upstream, an empty selector counts nobody.
+    // As upstream, an empty selector counts no pods.
     counts: (other) =>
       Number(
         selector.length > 0 && other.namespace === pod.namespace && !other.isTerminating && selects(selector, other),

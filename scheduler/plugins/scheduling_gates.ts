@@ -1,6 +1,6 @@
 import type { Plugin } from "../core/plugin.ts";
 
-/** A pod with gates may not even wait for a node. @see KEP-3521 */
+/** Keeps pods with scheduling gates out of the active queue. @see KEP-3521 */
 export const schedulingGates = {
   name: "SchedulingGates",
   preEnqueue(pod) {

@@ -4,12 +4,12 @@ import { leastRequested } from "./node_resources_fit.ts";
 
 export const strategyTypes = ["LeastAllocated", "MostAllocated", "RequestedToCapacityRatio"] as const;
 
-/** How NodeResourcesFit scores when it is told to: spreading, packing, or by a curve. */
+/** A configured scoring strategy for NodeResourcesFit: spreading, bin packing, or a custom curve. */
 export interface ScoringStrategy {
   readonly type: typeof strategyTypes[number];
-  /** Empty: cpu and memory alike. */
+  /** If empty, cpu and memory are weighted equally. */
   readonly resources: readonly { readonly name: string; readonly weight: number }[];
-  /** The curve's corners, by rising utilization in percent; scores from 0 to 10. */
+  /** The points of the piecewise linear curve, by increasing utilization percentage. Scores range from 0 to 10. */
   readonly shape: readonly { readonly utilization: number; readonly score: number }[];
 }
 
@@ -36,7 +36,9 @@ export function scoreBy({ type, resources, shape }: ScoringStrategy): Score {
   return { weight: 1, raw, normalize: "none" };
 }
 
-/** With the pod. An extended resource that it does not ask for is as if the node had none. */
+/**
+ * Returns a resource's requested amount, including the pod, and capacity. Unrequested extended resources give zeros.
+ */
 function amounts(
   name: string,
   { request }: PodInfo,

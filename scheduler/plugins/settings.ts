@@ -10,11 +10,11 @@ import { nodeResourcesFit } from "./node_resources_fit.ts";
 import { podTopologySpread } from "./pod_topology_spread.ts";
 import { scoreBy, type ScoringStrategy } from "./scoring_strategy.ts";
 
-/** Where a plugin can be switched off. What it prepares for one of them goes with that. */
+/** The extension points at which a plugin can be disabled. Doing so also disables the matching pre-step. */
 export const extensionPoints = ["preEnqueue", "filter", "postFilter", "score"] as const;
 export type ExtensionPoint = typeof extensionPoints[number];
 
-/** How a profile differs from the default one: what a KubeSchedulerConfiguration comes to, as plain data. */
+/** A profile's differences from the default, as parsed from a KubeSchedulerConfiguration. */
 export interface ProfileSettings {
   readonly schedulerName: string;
   readonly off?: Readonly<Partial<Record<ExtensionPoint, readonly string[]>>>;
@@ -44,7 +44,7 @@ export interface ExtenderSettings {
   readonly nodeCacheCapable?: boolean;
   readonly ignorable?: boolean;
   readonly managedResources?: readonly { readonly name: string; readonly ignoredByScheduler?: boolean }[];
-  /** PEM. */
+  /** PEM-encoded certificates and key. */
   readonly tlsConfig?: { readonly ca?: string; readonly cert?: string; readonly key?: string };
 }
 
@@ -60,11 +60,11 @@ export function profileOf(settings: ProfileSettings): Profile {
   return profileWith([], settings);
 }
 
-/** @param users the user's plugins, which come after ours */
+/** Builds a profile. @param users the user plugins, which run after the built-in ones */
 export function profileWith(users: readonly Plugin[], settings: ProfileSettings): Profile {
   const { schedulerName, off = {}, weights = {}, args = {} } = settings;
   const { scoringStrategy, addedAffinity, defaultConstraints } = args;
-  const told: (Plugin | undefined)[] = [
+  const configuredPlugins: (Plugin | undefined)[] = [
     interPodAffinity(args),
     defaultPreemption(args),
     podTopologySpread(defaultConstraints),
@@ -72,7 +72,7 @@ export function profileWith(users: readonly Plugin[], settings: ProfileSettings)
     scoringStrategy && { ...nodeResourcesFit, score: scoreBy(scoringStrategy) },
   ];
   const listed = [...plugins, ...users, ...settings.extenders?.length ? [extenders] : []].map((usual: Plugin) => {
-    const plugin = { ...told.find((each) => each?.name === usual.name) ?? usual };
+    const plugin = { ...configuredPlugins.find((each) => each?.name === usual.name) ?? usual };
     for (const point of extensionPoints) if (off[point]?.includes(plugin.name)) delete plugin[point];
     if (off.filter?.includes(plugin.name)) {
       delete plugin.preFilter;
@@ -94,7 +94,7 @@ function isIgnored(resource: string, { args = {}, extenders = [] }: ProfileSetti
       .some(({ name, ignoredByScheduler }) => ignoredByScheduler && name === resource);
 }
 
-/** Whether it shows pods and nodes to somebody else's code. */
+/** Returns whether the profile passes pods and nodes to user plugins or extenders, which need them untrimmed. */
 export function needsWholeObjects({ userPlugins = [], extenders = [] }: ProfileSettings): boolean {
   return userPlugins.length + extenders.length > 0;
 }

@@ -7,7 +7,7 @@ function insufficient(resource: string): string {
   return `Insufficient ${resource}`;
 }
 
-/** Every resource that is short, in upstream's words and order; empty when the pod fits. */
+/** Returns a message for each insufficient resource, in upstream's wording and order; empty if the pod fits. */
 export function shortages(
   pod: PodInfo,
   allocatable: Resources & { readonly pods: number },
@@ -31,9 +31,9 @@ export function shortages(
   return short;
 }
 
-/** The same as bits: what the kernel says of a node. asm/layout.ts has the same numbers (hot/hot_test.ts compares). */
+/** The kernel's flags for insufficient resources. They must match asm/layout.ts, which hot/hot_test.ts checks. */
 export const reasonBits = { pods: 1 << 8, cpu: 1 << 9, memory: 1 << 10, ephemeral: 1 << 11 } as const;
-/** Bit of the i-th extended resource of the pod (in order of name) is 12 + i; from the sixteenth on they share one. */
+/** The pod's i-th extended resource, by name, uses bit 12 + i. The sixteenth and later ones share a bit. */
 const extendedShift = 12;
 const extendedBitsMax = 16;
 
@@ -47,7 +47,7 @@ export function fitBits(pod: PodInfo, node: NodeInfo): number {
     extendedBits(pod, node);
 }
 
-/** The same if the nominated pods were on the node too; 0 also for a pod with extended resources, which are not added up. */
+/** Like {@linkcode fitBits}, counting nominated pods. Returns 0 (unknown) for a pod with extended resources. */
 export function bitsAmongNominated(pod: PodInfo, read: ReadHeadroom, index: number): number {
   if (pod.request.extended.length > 0) return 0;
   return plainBits(
@@ -59,7 +59,7 @@ export function bitsAmongNominated(pod: PodInfo, read: ReadHeadroom, index: numb
   );
 }
 
-/** The numbers are what the node has free. */
+/** Returns the shortage flags, given a node's free pod slots and resources. */
 function plainBits({ request }: PodInfo, pods: number, cpu: number, memory: number, ephemeral: number): number {
   let bits = pods < 1 ? reasonBits.pods : 0;
   if (request.cpu > 0 && request.cpu > cpu) bits |= reasonBits.cpu;
@@ -68,9 +68,7 @@ function plainBits({ request }: PodInfo, pods: number, cpu: number, memory: numb
   return bits;
 }
 
-/**
- * Returns a bit for each extended resource that is short. Few pods request any, so the result is handed to the kernel.
- */
+/** Returns a flag for each insufficient extended resource. These are rare, so they are computed outside the kernel. */
 export function extendedBits(pod: PodInfo, { allocatable, used }: NodeInfo): number {
   let bits = 0;
   for (const [index, [name, amount]] of pod.request.extended.entries()) {
@@ -81,7 +79,7 @@ export function extendedBits(pod: PodInfo, { allocatable, used }: NodeInfo): num
   return bits;
 }
 
-/** Null where extended resources share a bit. */
+/** Converts shortage flags to messages. Returns null if several extended resources share a bit. */
 export function fitWords(bits: number, pod: PodInfo): readonly string[] | null {
   if (pod.request.extended.length > extendedBitsMax) return null;
   const short: string[] = [];

@@ -7,14 +7,14 @@ const reason = "node(s) had untolerated taint(s)";
 
 const hardEffects = ["NoSchedule", "NoExecute"];
 
-/** Whether the node has a taint that keeps the pod away. */
+/** Returns whether the node has a NoSchedule or NoExecute taint that the pod does not tolerate. */
 export function hasUntoleratedTaint(pod: PodInfo, node: Readonly<Node>): boolean {
   const taints = node.spec?.taints;
   if (taints === undefined || taints.length === 0) return false;
   return findUntoleratedTaint(taints, pod.pod.spec?.tolerations, hardEffects) !== undefined;
 }
 
-/** PreferNoSchedule taints of the node that the pod does not tolerate. */
+/** Counts the node's PreferNoSchedule taints that the pod does not tolerate. */
 function softTaints(pod: PodInfo, node: Readonly<Node>): number {
   const taints = node.spec?.taints;
   if (taints === undefined || taints.length === 0) return 0;
@@ -27,7 +27,9 @@ function softTaints(pod: PodInfo, node: Readonly<Node>): number {
   return count;
 }
 
-/** A node with a NoSchedule or NoExecute taint takes only pods that tolerate it; fewer PreferNoSchedule ones are better. */
+/**
+ * Rejects nodes with untolerated NoSchedule or NoExecute taints, and prefers fewer untolerated PreferNoSchedule ones.
+ */
 export const taintToleration = {
   name: "TaintToleration",
   filter: {

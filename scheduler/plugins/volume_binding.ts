@@ -1,7 +1,7 @@
 import type { Plugin } from "../core/plugin.ts";
 import { matchVolumes, volumeConflicts } from "../core/volumes.ts";
 
-/** A pod runs where its volumes are, or can be. */
+/** Filters for nodes where the pod's volumes are accessible, or can be bound or provisioned. */
 export const volumeBinding = {
   name: "VolumeBinding",
   preFilter: ({ volumes }) => volumes === null || volumes.reason === null ? null : { reason: volumes.reason },

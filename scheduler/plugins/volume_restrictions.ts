@@ -16,8 +16,8 @@ function clash(a: PodInfo, b: PodInfo): boolean {
 }
 
 /**
- * A claim of mode ReadWriteOncePod serves one pod of the whole cluster (KEP-2485). A disk that a pod names itself is
- * written by one pod of a node.
+ * Enforces that only one pod in the cluster uses a ReadWriteOncePod claim (KEP-2485), and that pods on a node share an
+ * inline disk only if all mount it read-only.
  */
 export const volumeRestrictions = {
   name: "VolumeRestrictions",

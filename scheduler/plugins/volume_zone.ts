@@ -3,13 +3,13 @@ import { passes, type Plugin } from "../core/plugin.ts";
 
 const elsewhere = ["node(s) had no available volume zone"];
 
-/** Each label of a volume, and what a node may call it today. */
+/** The volume topology labels, each with the current (non-beta) name that a node may use instead. */
 const labels = ["zone", "region"].flatMap((level) => {
   const today = `topology.kubernetes.io/${level}`;
   return [{ key: today, today }, { key: `failure-domain.beta.kubernetes.io/${level}`, today }];
 });
 
-/** A volume that is labelled with zones or regions is reached there alone, and from nodes that say nothing of theirs. */
+/** Restricts a pod to the zones and regions in its volumes' labels. Nodes without any topology labels always pass. */
 export const volumeZone = {
   name: "VolumeZone",
   filter: {

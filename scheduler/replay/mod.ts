@@ -11,12 +11,12 @@ import { needsWholeObjects, type ProfileSettings, profileWith } from "../plugins
 import { RecordedHistory } from "./recorded_history.ts";
 
 export interface ReplayRequest {
-  /** Pods that had a node at this revision keep it. */
+  /** The starting revision. Pods that were bound by then keep their nodes. */
   readonly from: number;
   readonly profiles: readonly ProfileSettings[];
   readonly seed: number;
   readonly gangs: boolean;
-  /** There all the time, in the place of those with their names. */
+  /** Nodes that exist throughout the replay, replacing any real nodes with the same names. */
   readonly withNodes: readonly Node[];
   readonly withoutNodes: readonly string[];
 }
@@ -27,7 +27,7 @@ export interface Replayed {
   readonly pods: readonly Readonly<ReplayedPlacement>[];
 }
 
-/** Decides again what has been decided since a revision. Nothing is written, and no extender is asked. @throws RangeError */
+/** Replays scheduling since a revision, without writing anything or calling extenders. @throws RangeError */
 export async function replay(request: ReplayRequest, client: RestClient, deps: LoadedPluginDeps): Promise<Replayed> {
   const { from, profiles, seed, gangs, withNodes, withoutNodes } = request;
   const to = Number((await client.list(namespaces, { limit: 1 })).metadata.resourceVersion);
@@ -35,7 +35,7 @@ export async function replay(request: ReplayRequest, client: RestClient, deps: L
   const tape = new RecordedHistory(client, from, to);
   const lookups = openLookups(tape.open, { whole: profiles.some(needsWholeObjects), podGroups: gangs });
   const snapshot = new Snapshot(lookups.listers);
-  const thoughts = new Replayer(
+  const replayer = new Replayer(
     snapshot,
     await Promise.all(profiles.map((each) => evaluatorOf(each, deps))),
     seed,
@@ -53,9 +53,9 @@ export async function replay(request: ReplayRequest, client: RestClient, deps: L
     deleted: (node) => supposed.has(nameOf(node)) || snapshot.removeNode(nameOf(node)),
   });
   lookups.pods.subscribe({
-    added: (pod) => thoughts.setPod(pod),
-    updated: (_old, pod) => thoughts.setPod(pod),
-    deleted: (pod) => thoughts.removePod(pod),
+    added: (pod) => replayer.setPod(pod),
+    updated: (_old, pod) => replayer.setPod(pod),
+    deleted: (pod) => replayer.removePod(pod),
   });
   lookups.namespaces.subscribe({
     added: () => snapshot.topologyCounts.forget(),
@@ -69,8 +69,8 @@ export async function replay(request: ReplayRequest, client: RestClient, deps: L
     if (hasClaims) await lookups.selectorsLoaded;
   }
   if (unseen.size > 0) throw new RangeError(`there was no node ${[...unseen].join(", ")}`);
-  thoughts.finish();
-  return { from, to, pods: [...thoughts.outcomes.values()] };
+  replayer.finish();
+  return { from, to, pods: [...replayer.outcomes.values()] };
 }
 
 async function evaluatorOf(settings: ProfileSettings, deps: LoadedPluginDeps) {

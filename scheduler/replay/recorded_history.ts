@@ -10,12 +10,12 @@ interface Change {
   play(): void;
 }
 
-/** Changes that one replay holds in memory. */
+/** The maximum number of changes that one replay holds in memory. */
 const changesMax = 1_000_000;
 
 /**
- * A stretch of the cluster's history, of several kinds, to be played in the order in which it happened. That takes
- * resourceVersions of different kinds for revisions of one store, which they are here.
+ * Records a range of the cluster's history across several kinds, to be played back in order. It relies on all kinds'
+ * resourceVersions being revisions of a single store.
  */
 export class RecordedHistory {
   readonly #client: RestClient;
@@ -60,8 +60,8 @@ export class RecordedHistory {
   };
 
   /**
-   * Returns the changes of all opened resources, beginning with their initial state.
-   * @throws ApiError 410 when that is compacted
+   * Returns the changes of all opened resources, starting with their initial state.
+   * @throws ApiError 410 if the starting revision has been compacted
    */
   async read(): Promise<readonly Change[]> {
     await Promise.all(this.#readers.map((read) => read()));
@@ -79,7 +79,8 @@ export class RecordedHistory {
     });
     for (const object of items) keep(reached, object, false);
     while (reached < this.#to) {
-      // A bookmark tells that nothing else has happened: at once to who names a pace, or when the watch ends.
+      // A bookmark confirms that there are no more changes. With `gatherMs` it arrives at once, otherwise at the
+      // timeout.
       const options = { resourceVersion: `${reached}`, allowWatchBookmarks: true, timeoutSeconds: 2, gatherMs: 0 };
       for await (const { type, object } of this.#client.watch<T>(info, options)) {
         if (type === "ERROR") throw errorFromBody(object.code ?? 500, object);
