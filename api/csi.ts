@@ -53,9 +53,7 @@ const conditionsOf = {
   modify: ["ModifyingVolume", "ModifyVolumeError"],
 };
 
-/**
- * Returns a claim's conditions with those of `operation` replaced, for a merge patch. @param wanted messages by type
- */
+/** Replaces one operation's conditions on a claim, for a merge patch. @param wanted messages by type */
 export function claimConditions(
   claim: Readonly<PersistentVolumeClaim>,
   operation: keyof typeof conditionsOf,

@@ -235,9 +235,7 @@ export function parseMilli(text: string): number {
   return milliValue(parseQuantity(text));
 }
 
-/**
- * Parses text to its {@linkcode integerValue}, with a fast path for forms like `10` and `128Mi`. @throws QuantityError
- */
+/** Parses text to its {@linkcode integerValue}, with a fast path for e.g. `10` and `128Mi`. @throws QuantityError */
 export function parseInteger(text: string): number {
   const length = text.length;
   if (length > 0 && length <= 12 && isDigits(text, length)) return Number(text);

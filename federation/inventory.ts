@@ -64,9 +64,7 @@ export class Inventory {
     return await this.#find(info, {}, (object) => !isDeleted(object));
   }
 
-  /**
-   * Finds a top-level workload that refers to a ConfigMap, Secret or ServiceAccount, ignoring its pods and ReplicaSets.
-   */
+  /** Finds a top-level workload that uses a ConfigMap, Secret or ServiceAccount, ignoring its pods and ReplicaSets. */
   async userOf(dependency: Readonly<Template>): Promise<Template | undefined> {
     const key = templateKey(referenceOf(dependency));
     const isUser = (object: Readonly<Template>) =>
@@ -119,9 +117,7 @@ export class Inventory {
     return undefined;
   }
 
-  /**
-   * Discovers one version of each stored kind except Events. `silent` lists the group versions whose discovery failed.
-   */
+  /** Discovers one version of each stored kind except Events. `silent` lists the group versions that failed. */
   async #kinds(): Promise<{ found: ResourceInfo[]; silent: string[] }> {
     const { groups } = await this.#discover<APIGroupList>("/apis");
     const remote = groups.flatMap(({ preferredVersion, versions }) => [preferredVersion ?? [], versions].flat());

@@ -54,9 +54,7 @@ export class PolicyView {
     );
   }
 
-  /**
-   * Resolves once `current` is complete. If listing is forbidden, reports that and resolves, so Services still work.
-   */
+  /** Resolves once `current` is complete. If listing is forbidden, reports that and resolves anyway. */
   async start(report: (problem: string) => void): Promise<void> {
     const { client, log } = this.#deps;
     this.#policies.start();

@@ -1,6 +1,4 @@
-/**
- * Runs the scheduler's filters on a hypothetical cluster, for an autoscaler that considers adding or removing a node.
- */
+/** Runs the scheduler's filters on a hypothetical cluster, for an autoscaler that may add or remove a node. */
 import type { Node, Pod } from "../api/gen/types.ts";
 import { must } from "../base/assert.ts";
 import type { Component } from "../platform/mod.ts";
@@ -12,9 +10,7 @@ import { plugins } from "./plugins/mod.ts";
 import { profileOf, type ProfileSettings } from "./plugins/settings.ts";
 import { createSources } from "./sources.ts";
 
-/**
- * A simulation with caller-supplied nodes and pods. Volumes, namespaces and other objects come from the real cluster.
- */
+/** A simulation with caller-supplied nodes and pods. All other objects come from the real cluster. */
 export interface Trial {
   setNode(node: Readonly<Node>): void;
   removeNode(name: string): void;

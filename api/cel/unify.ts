@@ -29,9 +29,7 @@ export class Unifier {
     return false;
   }
 
-  /**
-   * Substitutes bound variables. @param final replace unbound ones with dyn @throws CelError if the type is too large
-   */
+  /** Substitutes bound variables. @param final unbound ones become dyn @throws CelError if the type is too large */
   resolve(type: Type, final = false): Type {
     let size = 0;
     const visit = (each: Type): Type => {

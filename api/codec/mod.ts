@@ -27,9 +27,7 @@ const supportedMediaTypes = [mediaTypes.json, mediaTypes.yaml, "application/vnd.
 
 export interface DecodeOptions {
   readonly fieldValidation: FieldValidation;
-  /**
-   * The kind that the object must have, by default the type's own. A missing apiVersion or kind is filled in from it.
-   */
+  /** The expected kind, by default the type's own. A missing apiVersion or kind is filled in from it. */
   readonly expect?: GroupVersionKind;
 }
 

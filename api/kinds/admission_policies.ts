@@ -1,6 +1,4 @@
-/**
- * Defines the admission policy kinds, whose CEL the apiserver evaluates. @see kubernetes pkg/apis/admissionregistration
- */
+/** Defines the CEL admission policy kinds. @see kubernetes pkg/apis/admissionregistration */
 import type {
   MatchResources,
   MutatingAdmissionPolicy,

@@ -1,7 +1,4 @@
-/**
- * This module validates an autoscaler's metrics and its object references.
- * @see kubernetes pkg/apis/autoscaling/validation
- */
+/** Validates an autoscaler's metrics and its object references. @see kubernetes pkg/apis/autoscaling/validation */
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { V2CrossVersionObjectReference, V2MetricIdentifier, V2MetricSpec, V2MetricTarget } from "../gen/types.ts";
 import { parseQuantity } from "../quantity.ts";

@@ -1,7 +1,4 @@
-/**
- * This module has the rules that DeviceClasses, ResourceClaims and ResourceSlices share. The apiserver compiles their
- * CEL.
- */
+/** Rules that DeviceClasses, ResourceClaims and ResourceSlices share. The apiserver compiles their CEL. */
 import { duplicate, type FieldError, invalid, required } from "../field_errors.ts";
 import type { DeviceClass, DeviceSelector, OpaqueDeviceConfiguration } from "../gen/types.ts";
 import { isRecord } from "../json_value.ts";

@@ -1,6 +1,4 @@
-/**
- * Drops fields whose feature gate is off in Kubernetes 1.36 from writes, unless the stored object already uses them.
- */
+/** Drops fields whose feature gate is off in Kubernetes 1.36 from writes, unless the stored object uses them. */
 import { record } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import { clusterTrustBundles, podCertificateRequests, podGroups, type ResourceInfo } from "../resources.ts";

@@ -1,7 +1,4 @@
-/**
- * This module sums the capacity of a member's nodes and the requests of its pods, and computes how many more replicas
- * fit.
- */
+/** Sums the capacity of a member's nodes and the requests of its pods, and computes how many more replicas fit. */
 import { hasCondition } from "../../api/conditions.ts";
 import type { Node } from "../../api/gen/types.ts";
 import {

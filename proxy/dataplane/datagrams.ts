@@ -61,9 +61,7 @@ export class DatagramDataplane {
   readonly #flows = new FlowTable<ClientFlow>(limits.maxFlows, limits.flowIdleMs);
   readonly #datagramsTotal: Counter;
   readonly #flowCount: Gauge;
-  /**
-   * Recent DNS queries denied by policy. They are retried, since the client may be a pod that policies do not know yet.
-   */
+  /** Recent DNS queries denied by policy. They are retried, since the client may be a newly started pod. */
   readonly #denied: { key: string; datagram: Uint8Array; client: DatagramAddress; cameAt: number }[] = [];
   #table: RouteTable = new Map();
   readonly #mutex = new Mutex();

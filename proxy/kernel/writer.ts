@@ -100,9 +100,7 @@ export class KernelWriter {
     if (this.#wanted !== null) this.write(this.#wanted.machine, this.#wanted.policies);
   }
 
-  /**
-   * Runs `act` and reports failures. @param isNeeded false suppresses the report, if the cluster needs no such table
-   */
+  /** Runs `act` and reports failures. @param isNeeded false suppresses the report, if the table is not needed */
   #try(state: TableState<unknown>, isNeeded: boolean, act: (socket: NetfilterSocket) => void): void {
     const { clock, log, socket, report } = this.#deps;
     if (clock.monotonic() < state.retryAt) return;

@@ -14,10 +14,7 @@ export interface Answer {
   readonly saw?: string;
 }
 
-/**
- * A test pod, or the machine. Sockets stay in the network namespace they were created in, so one process can act as
- * all.
- */
+/** A test pod, or the machine. Sockets keep their network namespace, so one process can act as all. */
 export class Host {
   readonly ip: string;
   readonly node: string;

@@ -37,10 +37,7 @@ export class FilterRunner {
     return this.#firstCode(node) || (this.#amongNominated(node, () => this.#firstCode(node)) ?? 0);
   }
 
-  /**
-   * Returns whether only NodeResourcesFit can reject this node, whatever its pods, and only for kernel-summed
-   * resources.
-   */
+  /** Returns whether only NodeResourcesFit can reject this node, and only for resources that the kernel sums. */
   dependsOnlyOnSums(code: number, node: NodeInfo): boolean {
     // Filters earlier than the rejecting one have already passed the node.
     const rejecting = this.profile.filterOf(code)?.code ?? 0;

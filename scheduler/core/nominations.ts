@@ -37,9 +37,7 @@ export class Nominations {
     return this.#byNode.get(node) ?? noPods;
   }
 
-  /**
-   * Returns the other pods nominated to the node with equal or higher priority, whose resources `pod` must not take.
-   */
+  /** Returns the node's other nominated pods of equal or higher priority, whose resources `pod` must not take. */
   before(pod: PodInfo, node: string): readonly PodInfo[] {
     return this.#byNode.get(node)?.filter(({ uid, priority }) => uid !== pod.uid && priority >= pod.priority) ?? noPods;
   }

@@ -65,9 +65,7 @@ export function pluginOf(loadedPlugin: LoadedPlugin): Plugin {
   };
 }
 
-/**
- * Filters all nodes in one call, since the watchdog costs more than a filter. Nodes whose pods change are rechecked.
- */
+/** Filters all nodes in one call, since the watchdog costs more than a filter. Changed nodes are rechecked. */
 function checkOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly NodeInfo[]): Check | null {
   let state: unknown;
   const answers = loadedPlugin.ask("filter", pod, (it) => {

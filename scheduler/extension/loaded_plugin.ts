@@ -20,9 +20,7 @@ export interface LoadedPluginState {
   readonly microsecondsPerNode: number | null;
 }
 
-/**
- * A user's plug-in, loaded into the scheduler. If it throws or does not return, it is disabled until it is reloaded.
- */
+/** A loaded user plugin. If it throws or does not return, it is disabled until it is reloaded. */
 export class LoadedPlugin {
   readonly settings: UserPluginSettings;
   readonly #deps: LoadedPluginDeps;

@@ -19,9 +19,7 @@ const noVictims = "No preemption victims found for incoming pod";
 /** A sentinel for a node rejected by resource totals alone. Getting the messages requires running the filters. */
 const unexplained: readonly string[] = [];
 
-/**
- * The search stops after finding this many candidates: the larger of the percentage of eligible nodes and the absolute.
- */
+/** The number of candidates to find: the larger of a percentage of the eligible nodes and an absolute count. */
 export interface DefaultPreemptionArgs {
   readonly minCandidateNodesPercentage?: number;
   readonly minCandidateNodesAbsolute?: number;
@@ -111,9 +109,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
   return { kind: "none", message: `preemption: ${noneAvailable(snapshot.nodes.length, reasons)}` };
 }
 
-/**
- * Returns a quick test, without filters, for nodes that are too small even after preempting all lower-priority pods.
- */
+/** Returns a quick test for nodes that are too small even after preempting all lower-priority pods. */
 function tooSmallFor({ pod, snapshot }: PodFilters): (index: number) => boolean {
   const { cpu, memory } = pod.request;
   const read = snapshot.headroomOf(pod);

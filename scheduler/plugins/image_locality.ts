@@ -1,14 +1,10 @@
 import { maxNodeScore, type Plugin } from "../core/plugin.ts";
 
-/**
- * The image size range for scoring. Smaller pulls are negligible; larger ones (per container) count as equally slow.
- */
+/** The image size range for scoring. Smaller pulls are negligible; larger ones (per container) are equally slow. */
 const leastBytes = 23 * 1024 * 1024;
 const mostBytes = 1000 * 1024 * 1024;
 
-/**
- * Prefers nodes that have the pod's images, scaled by how widespread each is, so that pods do not pile onto one node.
- */
+/** Prefers nodes that have the pod's images, scaled by how widespread each is, to avoid crowding one node. */
 export const imageLocality = {
   name: "ImageLocality",
   score: {

@@ -36,9 +36,7 @@ export function scoreBy({ type, resources, shape }: ScoringStrategy): Score {
   return { weight: 1, raw, normalize: "none" };
 }
 
-/**
- * Returns a resource's requested amount, including the pod, and capacity. Unrequested extended resources give zeros.
- */
+/** Returns a resource's requested amount, with the pod, and capacity. Unrequested extended resources give zeros. */
 function amounts(
   name: string,
   { request }: PodInfo,

@@ -27,9 +27,7 @@ function softTaints(pod: PodInfo, node: Readonly<Node>): number {
   return count;
 }
 
-/**
- * Rejects nodes with untolerated NoSchedule or NoExecute taints, and prefers fewer untolerated PreferNoSchedule ones.
- */
+/** Rejects nodes with untolerated NoSchedule or NoExecute taints, and penalizes PreferNoSchedule ones. */
 export const taintToleration = {
   name: "TaintToleration",
   filter: {

@@ -139,9 +139,7 @@ function withUnreadExports(
   return all;
 }
 
-/**
- * Plans the removal of an import. Only objects with this hub's label are removed, since other hubs have other exports.
- */
+/** Plans an import's removal. Only objects with this hub's label are removed, since other hubs have other exports. */
 function removals(importer: Importer, now: number): Write[] {
   const { namespace, serviceImport, derived, slices, hubId } = importer;
   const isOwn = (object: Readonly<KubeObject> | undefined) => object !== undefined && hubOf(object) === hubId;

@@ -76,9 +76,7 @@ export class Inventory {
     this.#change(claim, (uid) => sign === 1 ? this.#written.set(uid, allocation) : this.#written.delete(uid));
   }
 
-  /**
-   * Reserves an allocation until it is written, counting each pod that shares the claim. @returns a release function
-   */
+  /** Reserves an allocation until it is written, counting the pods that share it. @returns a release function */
   promise(claim: Claim, allocation: AllocationResult): () => void {
     const promise = this.#promised.get(claim.metadata?.uid ?? "") ?? { allocation, pods: 0 };
     promise.pods++;
