@@ -78,14 +78,14 @@ class LogStoreUnavailableError extends CliError {
 async function search(transport: Transport, request: Json): Promise<{ hits: readonly unknown[]; last: number }> {
   const body = utf8(JSON.stringify({ ...request, track_total_hits: false }));
   const init = { method: "POST", headers: { "content-type": "application/json" }, body };
-  const [status, said] = await transport(`${logsPath}/_search`, init)
+  const [status, responseText] = await transport(`${logsPath}/_search`, init)
     .then(async (response) => [response.status, await response.text()] as const)
     .catch((error) => [503, String(error)] as const);
   if (status === 404) {
     throw notReadyError("This cluster does not store pod logs", { hint: "deno task cluster addons enable logging" });
   }
-  if (status !== 200 && status !== 400) throw new LogStoreUnavailableError(said.trim().slice(0, 200));
-  const answer: unknown = JSON.parse(said);
+  if (status !== 200 && status !== 400) throw new LogStoreUnavailableError(responseText.trim().slice(0, 200));
+  const answer: unknown = JSON.parse(responseText);
   if (status === 400) {
     throw usageError(text(dig(answer, "error", "reason")), {
       hint: `for example: --query 'ns:web AND level:error AND "timed out"'`,

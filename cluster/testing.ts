@@ -11,7 +11,7 @@ export class ScratchHome implements Disposable {
   readonly path = Deno.makeTempDirSync({ prefix: "sauropod-home-" });
   readonly #before = ["SAUROPOD_HOME", "KUBECONFIG"].map((name) => [name, Deno.env.get(name)] as const);
 
-  /** @param files their texts, by relative path */
+  /** @param files the file contents, keyed by relative path */
   constructor(files: Readonly<Record<string, string>>) {
     Deno.env.set("SAUROPOD_HOME", this.path);
     Deno.env.set("KUBECONFIG", `${this.path}/kubeconfig`);
@@ -31,7 +31,7 @@ export class ScratchHome implements Disposable {
   }
 }
 
-/** The text of every regular file below a directory, by relative path. @param skip paths to leave out, with all below them */
+/** Returns the text of every regular file under a directory, by relative path. @param skip matches subtrees to omit */
 export function readTree(directory: string, skip: RegExp | null = null, prefix = ""): Record<string, string> {
   const files: Record<string, string> = {};
   for (const { name, isDirectory, isFile } of Deno.readDirSync(directory)) {

@@ -156,7 +156,7 @@ type ValueOf<Option> = Option extends { value: string } ? Readonly<Parsed<Option
 
 export type OptionValues = { readonly [Name in keyof Options]?: ValueOf<Options[Name]> | undefined };
 
-/** The part of a request that the spec keeps as it is. A switch that is off is left out. */
+/** Returns the options that the spec stores verbatim, omitting switches that are off. */
 export function storedOptions(values: OptionValues): StoredOptions {
   const stored = new Set(
     Object.entries(clusterOptions).filter(([, option]) => "isStored" in option).map(([name]) => name),

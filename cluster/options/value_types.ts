@@ -4,10 +4,7 @@ import { isIpv4 } from "../../api/names.ts";
 import * as values from "../../base/values/mod.ts";
 import { type AddOn, addOns, type Flag } from "../model/mod.ts";
 
-/**
- * These readers parse the values of flags and configuration files. {@linkcode valueTypes} has their schemas and
- * writers.
- */
+/** Parsers for the values of flags and configuration files. {@linkcode valueTypes} has their schemas and formatters. */
 
 export {
   imageReference as image,
@@ -18,12 +15,12 @@ export {
   wholeNumber,
 } from "../../base/values/mod.ts";
 
-/** `90`, `60s`, `2m`, `1h 30m`, `500ms` -> milliseconds. */
+/** Parses a duration such as `90`, `60s`, `2m`, `1h 30m` or `500ms` into milliseconds. */
 export function duration(text: string): number {
   return values.duration(text, "s");
 }
 
-/** A file or directory, as the shell would name it: it sees neither `--flag=~/x` nor what a configuration says. */
+/** Parses a path, expanding `~` and variables, which the shell does not do in `--flag=~/x` or in a file. */
 export function path(text: string): string {
   return values.filePath(text, {
     home: Deno.env.get("HOME") ?? Deno.env.get("USERPROFILE"),
@@ -34,7 +31,7 @@ export function path(text: string): string {
 
 const addOnChoices = [...addOns, "none"] as const;
 
-/** `ingress,metrics` */
+/** Parses a list of add-ons, such as `ingress,metrics`. */
 export function addOnNames(text: string): (AddOn | "none")[] {
   return values.nameList(text).map((name) => choiceOf(addOnChoices, name));
 }
@@ -50,7 +47,7 @@ export function gateNames(text: string): FeatureGate[] {
   });
 }
 
-/** `api.example.org,192.168.1.10` */
+/** Parses a list of DNS names and IPv4 addresses, such as `api.example.org,192.168.1.10`. */
 export function hostNames(text: string): string[] {
   const names = values.nameList(text.toLowerCase());
   const isName = (name: string) =>
@@ -60,7 +57,7 @@ export function hostNames(text: string): string[] {
   return names;
 }
 
-/** `*,-ttl` or `namespace,garbagecollector`; `none` or nothing selects no controller. */
+/** Parses a controller list such as `*,-ttl` or `namespace,garbagecollector`. `none` or "" selects no controller. */
 export function controllerSelection(text: string): string[] {
   const items = text.split(/[\s,]+/).filter((item) => !["", "none"].includes(item));
   const checked = items.map((item) =>
@@ -69,24 +66,24 @@ export function controllerSelection(text: string): string[] {
   return checked.length === 0 ? ["none"] : checked;
 }
 
-/** A type of value, by its reader: how an editor checks it, and how it is written again. */
+/** The schema and formatter for the values of one parser. */
 export interface ValueType {
   /** JSON Schema, draft 7. */
   readonly schema: Readonly<Record<string, unknown>>;
-  /** @param value what the reader gave */
+  /** Converts a parsed value back to its configuration-file form. */
   readonly write: (value: unknown) => unknown;
 }
 
-const asItIs = (value: unknown) => value;
+const identity = (value: unknown) => value;
 
 export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, ValueType>([
-  [values.wholeNumber, { schema: { type: "integer", minimum: 0 }, write: asItIs }],
-  [values.portNumber, { schema: { type: "integer", minimum: 1, maximum: 65_535 }, write: asItIs }],
-  [values.nameList, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
-  [controllerSelection, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
-  [hostNames, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
-  [gateNames, { schema: { type: "array", items: { enum: featureGates } }, write: asItIs }],
-  [addOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: asItIs }],
+  [values.wholeNumber, { schema: { type: "integer", minimum: 0 }, write: identity }],
+  [values.portNumber, { schema: { type: "integer", minimum: 1, maximum: 65_535 }, write: identity }],
+  [values.nameList, { schema: { type: "array", items: { type: "string" } }, write: identity }],
+  [controllerSelection, { schema: { type: "array", items: { type: "string" } }, write: identity }],
+  [hostNames, { schema: { type: "array", items: { type: "string" } }, write: identity }],
+  [gateNames, { schema: { type: "array", items: { enum: featureGates } }, write: identity }],
+  [addOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: identity }],
   [duration, {
     schema: { type: ["string", "integer"], examples: ["60s", "1m30s"] },
     write: (value) => typeof value === "number" && value % 1_000 === 0 ? `${value / 1_000}s` : `${value}ms`,
@@ -94,16 +91,16 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
 ]);
 
 /** The type of readers that are not listed, which accept any text. */
-export const textType: ValueType = { schema: { type: "string" }, write: asItIs };
+export const textType: ValueType = { schema: { type: "string" }, write: identity };
 
 /**
- * Parses a flag's value, whether it comes from the command line, the environment or a file.
- * @param before what it was given already @throws {ValueError}
+ * Parses a flag's value from the command line, the environment or a file.
+ * @param before the value so far, for a repeated flag @throws {ValueError}
  */
 export function readValue({ value, choices, parse, max }: Omit<Flag, "help">, text: string, before?: unknown): unknown {
   if (choices !== undefined) return choiceOf(choices, text);
   if (max !== undefined) return countUpTo(max, text);
-  // A flag that may come again adds to what was said before.
+  // A repeatable flag's parser appends to its earlier values.
   if (parse !== undefined) return Reflect.apply(parse, undefined, [text, before]);
   return value === undefined ? values.truth(text) : text;
 }
@@ -115,7 +112,7 @@ export function countUpTo(max: number, text: string): number {
   return count;
 }
 
-/** @throws {ValueError} with what was meant */
+/** Matches one of the choices, ignoring case. @throws {ValueError} suggesting the closest one */
 export function choiceOf<T extends string>(choices: readonly T[], text: string): T {
   const wanted = values.plain(text);
   const found = choices.find((each) => each === wanted) ??

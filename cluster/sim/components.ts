@@ -24,14 +24,14 @@ export interface Running {
   readonly component: Component;
   /** The store member, if the component is one. */
   readonly member?: Member;
-  /** Absent for what reports its role to the supervisor, or has none. */
+  /** Absent for components that report their role to the supervisor or have none. */
   readonly leads?: () => boolean;
 }
 
 export interface SimSettings {
   /** The capacity of every node. */
   readonly capacity: Readonly<Record<string, string>>;
-  /** Signatures end in an order that no seed decides, so by default a request for a token gets an error. */
+  /** Unset by default, so token requests fail, because asynchronous signing would break determinism. */
   readonly tokenKeys?: Parameters<typeof apiServerConfig>[1] | undefined;
   /** Applied entries between two snapshots of a store member. */
   readonly snapshotEntries?: number | undefined;
@@ -39,15 +39,15 @@ export interface SimSettings {
 
 type Start = (context: InstanceContext, settings: SimSettings) => Promise<Running> | Running;
 
-/** Small: the simulated disk holds every byte of every member twice. */
+/** Segments are small, because the simulated disk keeps two copies of every byte in memory. */
 const segmentBytes = 256 * 1024;
 
 /** Simulated pods have no network, so there is nothing to route. */
 const noRoutes: PodRoutes = { open: async () => null, close: async () => {}, admit: async () => {} };
 
 /**
- * The kinds that the simulator runs, by the live cluster's wiring. The balancer, the proxy and the etcd gateway are not among
- * them: simulated connections carry whole messages and not bytes, and all hosts share one address space.
+ * The component kinds that the simulator runs, using the live cluster's wiring. The balancer, proxy and etcd gateway
+ * are excluded, because simulated connections carry messages rather than bytes and all hosts share one address space.
  */
 export const simulatedKinds: Readonly<Partial<Record<ComponentKind, Start>>> = {
   async store(context, { snapshotEntries }) {
@@ -69,7 +69,7 @@ export const simulatedKinds: Readonly<Partial<Record<ComponentKind, Start>>> = {
   federation: (context) => ({ component: startFederationInstance(context) }),
   kubelet(context, { capacity }) {
     const config = kubeletConfig(context);
-    // JSON: the msgpack codec is loaded on first use by the event loop, at a moment that no seed decides.
+    // Use JSON, because the msgpack codec loads asynchronously, which would break determinism.
     const client = componentClient("kubelet", apiTransport(context, { tls: config.tls }), "json");
     return { component: startKubelet({ ...config, runtime: "hollow", capacity }, { client, ...context.platform }) };
   },

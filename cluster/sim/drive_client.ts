@@ -3,7 +3,7 @@ import type { ResourceInfo } from "../../api/resources.ts";
 import type { RestClient, WatchChange, WatchOptions } from "../../client/mod.ts";
 import type { Driver } from "./driver.ts";
 
-/** `client`, with every call turning the world until it is answered. */
+/** Wraps `client` so that every call advances the simulation until it completes. */
 export function driveClient(client: RestClient, driver: Driver, limitMs: number): RestClient {
   function drive<T>(what: string, begin: () => Promise<T>): Promise<T> {
     return driver.drive(begin, limitMs, what);

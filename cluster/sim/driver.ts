@@ -6,27 +6,27 @@ interface Job {
 }
 
 /**
- * Turns the world while somebody waits for it, so that a program can simply `await` what happens in it. Calls made
- * side by side run side by side. Time stands still while nobody waits. Ambient effects throw as long as the world
- * turns; what the program itself does between two calls is its own affair.
+ * Runs the simulation while a caller is awaiting it, so that programs can simply `await` simulated operations.
+ * Concurrent calls run concurrently, and virtual time stops while none is pending. Real timers and other ambient
+ * effects throw while the simulation runs, but are allowed between calls.
  */
 export class Driver {
   readonly #world: World;
   readonly #jobs = new Set<Job>();
-  #turning: Promise<void> | null = null;
-  #wires: Tripwires | null = null;
+  #currentRun: Promise<void> | null = null;
+  #tripwires: Tripwires | null = null;
 
   constructor(world: World) {
     this.#world = world;
   }
 
   /**
-   * The result of `begin`, which is called at once.
-   * @param limitMs virtual milliseconds from now
-   * @throws Error when it has not settled by then; what it began goes on
+   * Calls `begin` immediately, and runs the simulation until its result settles.
+   * @param limitMs the timeout in virtual milliseconds
+   * @throws Error on timeout. The work is not cancelled.
    */
   async drive<T>(begin: () => Promise<T>, limitMs: number, what: string): Promise<T> {
-    this.#wires ??= installTripwires();
+    this.#tripwires ??= installTripwires();
     const job: Job = { settled: false, limitMs: this.#world.nowMs + limitMs };
     this.#jobs.add(job);
     try {
@@ -38,38 +38,38 @@ export class Driver {
       return await work;
     } finally {
       this.#jobs.delete(job);
-      if (this.#jobs.size === 0) this.#unwire();
+      if (this.#jobs.size === 0) this.#removeTripwires();
     }
   }
 
-  /** Lets `ms` of virtual time go by. */
+  /** Advances virtual time by `ms`. */
   async advance(ms: number): Promise<void> {
     const job: Job = { settled: false, limitMs: this.#world.nowMs + ms };
-    this.#wires ??= installTripwires();
+    this.#tripwires ??= installTripwires();
     this.#jobs.add(job);
     try {
       await this.#until(job);
     } finally {
       this.#jobs.delete(job);
-      if (this.#jobs.size === 0) this.#unwire();
+      if (this.#jobs.size === 0) this.#removeTripwires();
     }
   }
 
   async #until(job: Job): Promise<void> {
     const isOver = () => job.settled || this.#world.nowMs >= job.limitMs;
     do {
-      this.#turning ??= this.#turn();
-      await this.#turning;
+      this.#currentRun ??= this.#runOnce();
+      await this.#currentRun;
     } while (!isOver());
   }
 
-  /** One stretch: to the first job that settles or runs out of time. */
-  async #turn(): Promise<void> {
+  /** Runs the simulation until the first job settles or times out. */
+  async #runOnce(): Promise<void> {
     const limitMs = Math.min(...[...this.#jobs].map((job) => job.limitMs));
     try {
       await this.#world.runUntil(() => this.#anySettled(), limitMs);
     } finally {
-      this.#turning = null;
+      this.#currentRun = null;
     }
   }
 
@@ -78,8 +78,8 @@ export class Driver {
     return false;
   }
 
-  #unwire(): void {
-    this.#wires?.restore();
-    this.#wires = null;
+  #removeTripwires(): void {
+    this.#tripwires?.restore();
+    this.#tripwires = null;
   }
 }

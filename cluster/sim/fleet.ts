@@ -22,22 +22,22 @@ export interface FleetOptions
   readonly capacity: SimSite["capacity"];
   readonly tokenKeys?: SimSite["tokenKeys"];
   readonly snapshotEntries?: number;
-  /** For one of several clusters in a world: its name, and the second byte of its components' addresses. */
+  /** Set if several clusters share a world: this one's name, and the second octet of its addresses. */
   readonly among?: { readonly name: string; readonly slice: number };
 }
 
-/** The addresses by which the machines know each other. Nothing dials them. */
+/** The prefix of the machines' addresses, which only identify them and are never dialed. */
 const machinePrefix = "192.168.0";
 
 /** All machines of a simulated cluster, and the commands that change them. */
 export class Fleet {
   /** The machine with the control planes. */
   readonly first: SimSupervisor;
-  /** Where the supervisors and the administrator run. */
+  /** The host of the supervisors and the administrator's client. */
   readonly admin: SimHost;
   readonly #site: SimSite;
   readonly #joined: SimSupervisor[] = [];
-  /** As the reshape lock of a live cluster. */
+  /** The counterpart of a live cluster's reshape lock. */
   readonly #changes = new Mutex();
 
   constructor(world: World, { capacity, tokenKeys, snapshotEntries, among, ...shape }: FleetOptions) {
@@ -59,7 +59,7 @@ export class Fleet {
       clusterId: name,
       ...shape,
       hollowNodes: 0,
-      // For the addresses of a cluster with a pod network. The kubelets' containers are hollow all the same.
+      // This only selects pod-network addressing. The kubelets still use the hollow runtime.
       runtime: "container",
       podCidr: `10.${among?.slice ?? 244}.0.0/16`,
       serviceCidr: "10.96.0.0/16",
@@ -80,7 +80,7 @@ export class Fleet {
     return this.machines.flatMap(({ current }) => current?.member ?? []);
   }
 
-  /** The machine whose component leads; of two that believe so, the later. */
+  /** Returns the name of the leading machine. If two claim leadership, the one with the higher term wins. */
   leader(kind: SimKind): string | null {
     const leading = this.machines.filter((machine) => machine.kind === kind && machine.leads);
     const term = (machine: SimProcess) => machine.current?.member?.status().term ?? 0;
@@ -102,7 +102,7 @@ export class Fleet {
       const client = machine.client(machine.spec.joined?.node ?? "admin");
       const tell = (line: string) => control.platform.log.info(line);
       await change({ ...control, spec: machine.spec, client, waitMs: callLimitMs, tell });
-      // A live machine that has joined reaches every apiserver through its balancer; a simulated one has none.
+      // Simulated joined machines have no balancer, so they need the current control-plane count.
       for (const each of this.#joined) each.spec = { ...each.spec, controlPlanes: this.first.spec.controlPlanes };
     });
   }
@@ -141,7 +141,7 @@ export class Fleet {
     });
   }
 
-  /** Nothing runs any more. */
+  /** Powers off every machine and stops all restarts. */
   end(): void {
     for (const { pool } of [this.first, ...this.#joined]) pool.abandon();
     for (const machine of this.machines) machine.powerOff({});

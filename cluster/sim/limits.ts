@@ -1,10 +1,10 @@
-/** Virtual milliseconds that a call of a simulated cluster may take when the caller names no limit. */
+/** The default timeout of a call to a simulated cluster, in virtual milliseconds. */
 export const callLimitMs = 60_000;
-/** The same for everything to be ready at the start. */
+/** The timeout for the cluster to become ready at startup. */
 export const startLimitMs = 60_000;
-/** For a leader to be there when one is to be struck. */
+/** How long a fault that targets the leader waits for one to be elected. */
 export const leaderLimitMs = 30_000;
-/** Between two looks of `ready` and `until`. */
+/** The polling interval of `ready` and `until`. */
 export const lookMs = 50;
 /** Virtual milliseconds that scaling, a join or an upgrade may take. */
 export const changeLimitMs = 600_000;

@@ -10,7 +10,7 @@ function isList(manifest: KubeObject | readonly KubeObject[]): manifest is reado
   return Array.isArray(manifest);
 }
 
-/** @throws TypeError for a document that is no Kubernetes object, YamlSyntaxError for one that is no YAML, TextFileError */
+/** @throws TypeError for a non-Kubernetes document, YamlSyntaxError for invalid YAML, or TextFileError */
 export async function objectsOf(manifest: Manifest): Promise<readonly KubeObject[]> {
   if (typeof manifest === "string") return objectsOfText(textOfFile(await Deno.readFile(manifest)));
   return isList(manifest) ? manifest : [manifest];

@@ -1,4 +1,4 @@
-/** A whole cluster in one isolate on virtual time, of the live cluster's components. */
+/** Runs a whole cluster, with the real components, in one isolate on virtual time. */
 export {
   type ChaosTarget,
   type SimChaos,

@@ -5,10 +5,10 @@ import { InstancePool } from "../host/supervisor/mod.ts";
 import { type InstanceContext, wasRemoved } from "../wiring/mod.ts";
 import type { Running } from "./components.ts";
 
-/** A worker is a kubelet with hollow containers: records, no processes. `machines` exists once a machine has joined. */
+/** A worker is a kubelet whose containers are only records. `machines` exists once a machine has joined. */
 export type SimKind = "store" | "apiserver" | "controller-manager" | "scheduler" | "worker" | "machines" | "federation";
 
-/** One instance. Each has a simulated host of its own, so that it can lose power or be cut off alone. */
+/** One component instance. Each has its own simulated host, so it can be powered off or partitioned individually. */
 export interface SimMachine {
   readonly name: string;
   readonly kind: SimKind;
@@ -26,7 +26,7 @@ export interface ProcessOwner {
   readonly pool: Pick<InstancePool, "report" | "exited">;
 }
 
-/** The successive processes of one instance. */
+/** Simulates one instance's process, across restarts. */
 export class SimProcess implements SimMachine {
   readonly kind: SimKind;
   starts = 0;
@@ -39,7 +39,8 @@ export class SimProcess implements SimMachine {
   #role = "";
 
   constructor(instance: Instance, host: SimHost, owner: ProcessOwner) {
-    this.kind = instance.kind === "kubelet" ? "worker" : instance.kind as SimKind; // one of `simulatedKinds`
+    // The kind is one of `simulatedKinds`.
+    this.kind = instance.kind === "kubelet" ? "worker" : instance.kind as SimKind;
     this.#instance = instance;
     this.#host = host;
     this.#owner = owner;
@@ -57,15 +58,15 @@ export class SimProcess implements SimMachine {
     return this.current?.leads?.() ?? this.#role === "leader";
   }
 
-  /** For the supervisor. @returns the new pid */
+  /** Starts a new process on behalf of the supervisor. @returns the new pid */
   spawn(): number {
-    this.powerOff({ keepDisk: true }); // `restart` may have been faster than the supervisor.
+    this.powerOff({ keepDisk: true }); // `restart` may already have started one.
     this.#pid++;
     this.powerOn();
     return this.#pid;
   }
 
-  /** Starts a process where there is none. */
+  /** Starts the process unless it is running. */
   powerOn(): void {
     if (this.running) return;
     const platform = this.#host.running ? this.#host.platform : this.#host.restart();
@@ -91,7 +92,7 @@ export class SimProcess implements SimMachine {
     launch().catch(failed);
   }
 
-  /** Ends the process at once. The supervisor only sees that it is not ready, and so does not restart it. */
+  /** Kills the process without reporting an exit, so that the supervisor does not restart it. */
   powerOff(options: { silent?: boolean; keepDisk?: boolean }): void {
     if (!this.running) return;
     this.current = null;
@@ -99,14 +100,14 @@ export class SimProcess implements SimMachine {
     this.#report(false, "");
   }
 
-  /** Ends the process at once, and tells the supervisor. */
+  /** Kills the process and reports its exit to the supervisor. */
   exit(code: number): void {
     if (this.running) this.#host.crash({ keepDisk: true });
     this.#owner.pool.exited(this.#instance.name, { pid: this.#pid, code });
     [this.current, this.ready, this.#role] = [null, false, ""];
   }
 
-  /** As SIGTERM, and SIGKILL after the grace period. */
+  /** Simulates SIGTERM, followed by SIGKILL after the grace period. */
   async stop(timers: Timers): Promise<void> {
     await Promise.race([this.current?.component.stop().catch(() => {}), timers.sleep(stopGraceMs)]);
     this.exit(0);

@@ -33,7 +33,7 @@ function membersAvailable({ metadata, spec, status }: StatefulSet): boolean {
     counts.every((count = 0) => count === (spec?.replicas ?? 1));
 }
 
-/** The readiness check of each resource. The path of the request has already fixed the object's kind. */
+/** The readiness check of each resource. The casts are safe, because the request path determines the kind. */
 const checks: Readonly<Record<string, (object: KubeObject) => boolean>> = {
   daemonsets: (object) => daemonsRun(object as DaemonSet),
   deployments: (object) => rolledOut(object as Deployment),

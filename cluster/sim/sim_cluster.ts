@@ -29,9 +29,9 @@ import type { SimMachine } from "./process.ts";
 import { parseTarget } from "./readiness.ts";
 
 export interface SimOptions {
-  /** Everything that happens follows from it, and from what the program does. */
+  /** The seed that, together with the program's actions, determines everything that happens. */
   readonly seed: number;
-  /** Store members, apiservers, controller-managers and schedulers: that many of each. Odd; default 3. */
+  /** The number of store members, apiservers, controller managers and schedulers. Must be odd. Defaults to 3. */
   readonly controlPlanes?: number;
   /** Nodes, with simulated containers. Default 3. */
   readonly workers?: number;
@@ -39,41 +39,41 @@ export interface SimOptions {
   readonly timers?: TimerProfile;
   /** The capacity of every node. The default is 4 CPUs, 8 GiB and 110 pods. */
   readonly capacity?: Readonly<Record<string, string>>;
-  /** The components' log lines, with virtual time. */
+  /** Receives the components' log lines, stamped with virtual time. */
   readonly onLog?: (line: string) => void;
   /** Default "info". */
   readonly logLevel?: NonNullable<WorldOptions["logLevel"]>;
 }
 
-/** A machine by name (`apiserver-0`, `worker-2`), or whichever leads now. */
+/** A machine name (`apiserver-0`, `worker-2`), or the current leader of a kind. */
 export type ChaosTarget =
   | string
   | { readonly kind: "store" | "controller-manager" | "scheduler"; readonly leader: true };
 
 export interface SimChaos {
   /**
-   * Ends the process at once; un-synced data is lost unless `keepDisk`. With `silent` the machine has lost power: its
-   * peers notice by timeouts only. It stays down until `restart`. Resolves with the machine's name.
+   * Kills the process, losing unsynced data unless `keepDisk` is set. `silent` simulates a power loss, which peers
+   * detect only by timeouts. It stays down until `restart`. Resolves with the machine's name.
    */
   kill(target: ChaosTarget, options?: { silent?: boolean; keepDisk?: boolean }): Promise<string>;
   /** Ends the process at once, and leaves it to the supervisor to restart it. Resolves with the machine's name. */
   crash(target: ChaosTarget): Promise<string>;
-  /** Starts a killed machine again, on its surviving disk; one that runs is left alone. */
+  /** Restarts a killed machine with its surviving disk. It does nothing to a running one. */
   restart(name: string): Promise<void>;
-  /** Nothing runs there for so long; its clocks go on. */
+  /** Freezes the machine for the duration, while its clocks keep running. */
   pause(target: ChaosTarget, duration: Duration): Promise<string>;
   /**
-   * Sets wall clocks forward or back. Monotonic clocks and `clock.nowMs` do not notice.
-   * @param names the machines; default: all
+   * Sets wall clocks forward or back. Monotonic clocks and `clock.nowMs` are unaffected.
+   * @param names the machines, by default all
    */
   stepClock(direction: "forward" | "back", by: Duration, names?: readonly string[]): void;
-  /** Nothing passes between `names` and all other machines. */
+  /** Drops all traffic between `names` and the other machines. */
   partition(names: readonly string[]): void;
   /** Ends every partition. */
   heal(): void;
   /**
-   * Lets the present faults last for two to five times `interval`. Rejects if the pending timers, the abort listeners or the
-   * waiting promises of this isolate grow in every interval after the first.
+   * Checks for leaks by keeping the current faults for two to five intervals. Rejects if this isolate's pending timers,
+   * abort listeners or waiting promises grow in every interval after the first.
    */
   hold(interval: Duration): Promise<void>;
 }
@@ -85,35 +85,37 @@ export interface SimClock {
 }
 
 export interface Within {
-  /** Virtual time. Default 60 s. */
+  /** The timeout in virtual time. Defaults to 60 s. */
   readonly within?: Duration;
 }
 
-/** A whole cluster in one isolate on virtual time. Each awaited call turns its world until it is answered. */
+/** A whole cluster in one isolate on virtual time. Each awaited call advances the simulation until it completes. */
 export interface SimCluster extends AsyncDisposable {
   readonly seed: number;
-  /** The administrator's client, of all apiservers. */
+  /** The administrator's client, which uses all apiservers. */
   readonly client: RestClient;
   readonly clock: SimClock;
   readonly chaos: SimChaos;
   readonly machines: readonly SimMachine[];
-  /** Creates each object, or merges it into the one that is there. */
+  /** Creates each object, or merges it into the existing one. */
   apply(manifest: Manifest): Promise<void>;
   /** Waits for `deploy/web`, `ds/NAME`, `sts/NAME`, `rs/NAME`, `pod/NAMESPACE/NAME`, `node/worker-1`. */
   ready(target: string, options?: Within): Promise<void>;
-  /** Waits for `check`, which is asked every 50 ms; while it throws an API error, it does not hold. */
+  /** Polls `check` every 50 ms until it returns true. An API error counts as false. */
   until(check: () => boolean | Promise<boolean>, options?: Within): Promise<void>;
-  /** As `scale control-planes` and `scale workers`: resolves when the new ones are ready, and the others have gone. */
+  /**
+   * Simulates `scale control-planes` and `scale workers`. Resolves when new instances are ready and old ones are gone.
+   */
   scale(counts: Pick<SimOptions, "controlPlanes" | "workers">): Promise<void>;
-  /** As `join` on another machine: resolves when its Node, which has this name, is Ready. */
+  /** Simulates `join` on another machine. Resolves when its Node, which has this name, is Ready. */
   join(node: string): Promise<void>;
-  /** As `upgrade` on every machine: a new supervisor replaces each process in turn. */
+  /** Simulates `upgrade` on every machine: a new supervisor replaces each process in turn. */
   upgrade(): Promise<void>;
-  /** Asks the apiserver of that name and no other. */
+  /** Returns a client that uses only the named apiserver. */
   clientOf(apiServer: string): RestClient;
-  /** The store members that run. */
+  /** Returns the running store members. */
   members(): Member[];
-  /** Equal for equal seeds and programs, in any process. */
+  /** Returns a hash of the run, which is the same for the same seed and program in any process. */
   traceHash(): string;
 }
 
@@ -207,15 +209,15 @@ export class Simulation implements SimCluster {
   async ready(target: string, options: Within = {}): Promise<void> {
     const { info, name, namespace, isReady } = parseTarget(target);
     const look = async () => isReady(await this.#client.get(info, name, namespace));
-    await this.#look(`${target} is ready`, look, options);
+    await this.#pollUntil(`${target} is ready`, look, options);
   }
 
   async until(check: () => boolean | Promise<boolean>, options: Within = {}): Promise<void> {
-    await this.#look("the condition holds", check, options);
+    await this.#pollUntil("the condition holds", check, options);
   }
 
-  /** `check` may use this.client: calls side by side share one turning world. */
-  async #look(what: string, check: () => boolean | Promise<boolean>, options: Within): Promise<void> {
+  /** Polls `check`, which may use this.client, because concurrent calls share one running simulation. */
+  async #pollUntil(what: string, check: () => boolean | Promise<boolean>, options: Within): Promise<void> {
     const { timers } = this.#admin.platform;
     const look = async () => {
       while (!await holds(check)) await timers.sleep(lookMs);
@@ -265,7 +267,7 @@ export class Simulation implements SimCluster {
     if (this.#admin.running) this.#admin.crash();
   }
 
-  /** Does something to the world from outside: under the tripwires, and no time goes by. */
+  /** Runs an external action on the simulation, with the tripwires installed and without advancing time. */
   async #inWorld<T>(what: string, act: () => Promise<T>): Promise<T> {
     return await this.#driver.drive(act, callLimitMs, what);
   }

@@ -12,11 +12,11 @@ import { defaultCapacity } from "./limits.ts";
 import { type SimCluster, type SimOptions, Simulation } from "./sim_cluster.ts";
 
 export interface SimFederationOptions extends Pick<SimOptions, "seed" | "onLog" | "logLevel"> {
-  /** They are called member1, member2 and so on, in zones zone1, zone2 and so on. Default 3. */
+  /** The number of members, named member1, member2 and so on, in zones zone1, zone2 and so on. Defaults to 3. */
   readonly members?: number;
-  /** The number of control planes by cluster name, "hub" among them. The default is 1. */
+  /** The number of control planes by cluster name, including "hub". Defaults to 1. */
   readonly controlPlanes?: Readonly<Record<string, number>>;
-  /** Members without nodes and with hardly a controller. They store objects but run nothing, and cost little. */
+  /** Creates cheap members with no nodes and few controllers, which store objects but run nothing. */
   readonly isNodeless?: boolean;
 }
 
@@ -24,11 +24,13 @@ export interface SimFederationOptions extends Pick<SimOptions, "seed" | "onLog" 
 export interface SimFederation extends AsyncDisposable {
   readonly hub: SimCluster;
   readonly members: ReadonlyMap<string, SimCluster>;
-  /** Nothing passes between the hub and these members, until any cluster's `chaos.heal()`. */
+  /** Drops all traffic between the hub and these members, until any cluster's `chaos.heal()`. */
   cutOff(members: readonly string[]): void;
-  /** Delays what passes between the hub and a member, each way. */
+  /** Delays the traffic between the hub and a member in both directions. */
   slowDown(member: string, delayMs: number): void;
-  /** Copies the store of a cluster with one control plane. The result puts it back, while the cluster is powered off. */
+  /**
+   * Copies the store of a single-control-plane cluster. Call the result, with the cluster powered off, to restore it.
+   */
   backUp(cluster: string): () => void;
   /** Creates a member's Cluster and Secret, as `federation join` does. */
   register(member: string): Promise<void>;
@@ -37,7 +39,7 @@ export interface SimFederation extends AsyncDisposable {
 /** Resolves when every member is Ready in the hub. */
 export async function startSimFederation(options: SimFederationOptions): Promise<SimFederation> {
   const { seed, onLog, logLevel = "info", members: count = 3, controlPlanes = {}, isNodeless = false } = options;
-  // The hub's CRDs need them, and loading takes real time.
+  // Preload the modules that the hub's CRDs need, because loading takes real time.
   await Promise.all([loadParser(), loadPatterns()]);
   const world = createWorld({ seed, ...(onLog === undefined ? {} : { logSink: onLog, logLevel }) });
   const driver = new Driver(world);
@@ -97,7 +99,7 @@ export async function startSimFederation(options: SimFederationOptions): Promise
     },
     backUp(cluster) {
       const { disk } = world.host(`${cluster}/store-0`);
-      // The watermark would make the store refuse its old log.
+      // Copy the watermark too, or the store would reject its older log.
       const { spec } = must([first, ...members].find(({ name }) => name === cluster), `${cluster} exists`).fleet.first;
       const directories = ["data/store-0", watermarkPath(".", spec, "store-0").replace(/\/[^/]*$/, "")];
       const copies = directories.map((directory) => [directory, disk.copyFiles(directory)] as const);

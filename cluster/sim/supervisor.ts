@@ -16,13 +16,13 @@ import { SimProcess } from "./process.ts";
 export interface SimSite extends SimSettings {
   readonly world: World;
   readonly authority: SimAuthority;
-  /** Where the supervisors and the administrator run. */
+  /** The platform of the supervisors and the administrator's client. */
   readonly platform: Platform;
-  /** Begins the name of each host, so that several clusters can share a world. */
+  /** The prefix of every host name, so that several clusters can share a world. */
   readonly prefix: string;
 }
 
-/** The supervisor of one machine of the topology, with its spec: the live pool, on simulated processes. */
+/** One machine's supervisor, which runs the real instance pool on simulated processes. */
 export class SimSupervisor {
   spec: ClusterSpec;
   pool: InstancePool;
@@ -40,7 +40,7 @@ export class SimSupervisor {
       directory: "/cluster",
       readSpec: async () => this.spec,
       changeSpec: async (change) => this.spec = change(this.spec),
-      issueCertificates: async () => {}, // `identity` issues each when it is asked for.
+      issueCertificates: async () => {}, // `identity` issues them on demand.
       processesOf: simulatedInstances,
       status: async () => ({ components: this.pool.statuses(), versions: ownVersions }),
       reload: () => changes.run(() => this.pool.reconcile(simulatedInstances(this.spec))),
@@ -66,7 +66,7 @@ export class SimSupervisor {
     return statuses;
   }
 
-  /** The certificate that the component definitions name so, or else that of the Node of this name. */
+  /** Issues the certificate defined under this name, or else a node certificate for the Node of that name. */
   identity(name: string): TlsIdentity {
     const defined = certificatesOf(this.spec).find(({ file }) => file === name);
     const { commonName, organizations } = defined ??
@@ -74,7 +74,7 @@ export class SimSupervisor {
     return this.#site.authority.issue(commonName, organizations);
   }
 
-  /** A client of all apiservers, or of those named. */
+  /** Returns a client for the given endpoints, by default all apiservers. */
   client(identity: string, endpoints?: readonly string[], platform = this.#site.platform): RestClient {
     const tls = this.identity(identity);
     const transport = endpoints === undefined
@@ -120,7 +120,7 @@ function simulatedInstances(spec: ClusterSpec): Instance[] {
   return instancesOf(spec).filter(({ kind }) => kind in simulatedKinds);
 }
 
-/** Unix sockets are named relative to a cluster's directory, but a world has one address space. */
+/** Prefixes Unix socket addresses, which are relative to a cluster, because a world has only one address space. */
 function withOwnSockets(platform: Platform, prefix: string): Platform {
   const { frames } = platform.network;
   const own = (address: string) => address.replace(/^unix:/, `unix:${prefix}`);

@@ -1,6 +1,6 @@
 import { CliError, exitCode } from "./errors.ts";
 
-/** The default of `--wait`. Every other deadline of a command is meant for a machine on which this is enough. */
+/** The default of `--wait`. All other deadlines assume a machine on which this is enough. */
 export const defaultWaitMs = 60_000;
 /** Timers overflow at 2^31 ms, and then fire at once. */
 const maxDeadlineMs = 2 ** 31 - 1;
@@ -13,22 +13,22 @@ export function stretchDeadlines(waitMs: number): void {
   stretch = Math.max(stretch, waitMs / defaultWaitMs);
 }
 
-/** A deadline for a usual machine, stretched by `--wait`. */
+/** Scales a deadline by the `--wait` factor. */
 export function stretched(ms: number): number {
   return Math.min(Math.round(ms * stretch), maxDeadlineMs);
 }
 
 /** A wait that reached its deadline. */
 export class DeadlineError extends CliError {
-  /** @param what the object of "waiting for" */
+  /** @param what completes the phrase "waiting for ..." */
   constructor(what: string, ms: number, hint = "--wait gives more time") {
     super(exitCode.notReady, `Timed out after ${Math.round(ms / 1000)} s waiting for ${what}`, { hint });
   }
 }
 
 /**
- * Waits for `work`, which is not cancelled when the deadline passes.
- * @param ms before stretching @throws DeadlineError
+ * Waits for `work`, which is not cancelled on timeout.
+ * @param ms the timeout before scaling by `--wait` @throws DeadlineError
  */
 export async function withDeadline<T>(what: string, ms: number, work: Promise<T>): Promise<T> {
   const expired = Promise.withResolvers<never>();
@@ -40,10 +40,10 @@ export async function withDeadline<T>(what: string, ms: number, work: Promise<T>
   }
 }
 
-/** For a program that may have to download npm packages first. */
+/** The timeout for a program that may have to download npm packages first. */
 export const downloadMs = 600_000;
 
-/** Runs a program to its end, and kills it at the deadline. @param ms before stretching @throws DeadlineError */
+/** Runs a program, killing it on timeout. @param ms the timeout before scaling by `--wait` @throws DeadlineError */
 export async function outputWithin(
   what: string,
   ms: number,

@@ -45,7 +45,7 @@ function errorWith(code: ExitCode): (message: string, options?: CliErrorOptions)
 export interface SystemFailure {
   /** The reason, without Deno's error numbers and names of calls. */
   readonly reason: string;
-  /** Where, or "". */
+  /** The affected path, or "". */
   readonly path: string;
   /** The usual remedy. */
   readonly way: string;
@@ -59,7 +59,7 @@ export function systemFailure(cause: unknown): SystemFailure {
   return { reason, path, way: "make it writable" };
 }
 
-/** Whether the operating system refused something, as opposed to a mistake of this program. */
+/** Returns whether the error came from the operating system, rather than from a bug in this program. */
 export function isSystemError(error: unknown): boolean {
   return error instanceof Error && (/\(os error \d+\)/.test(error.message) || error.name in Deno.errors);
 }

@@ -1,4 +1,4 @@
-/** False also where it cannot be looked at. */
+/** Returns whether the path exists. Any error, such as a denied permission, counts as false. */
 export function exists(path: string): boolean {
   try {
     return Boolean(Deno.statSync(path));
@@ -7,7 +7,7 @@ export function exists(path: string): boolean {
   }
 }
 
-/** Whether something is or may be there: only "not found" is a no. */
+/** Returns false only if the path is known not to exist. */
 export function mayExist(path: string): Promise<boolean> {
   return Deno.stat(path).then(() => true, (error) => !(error instanceof Deno.errors.NotFound));
 }
@@ -31,12 +31,12 @@ export async function entriesOf(directory: string): Promise<string[] | null> {
   }
 }
 
-/** One write may take fewer bytes than it is given. */
+/** Writes all bytes, continuing after short writes. */
 export function writeAll(file: Pick<Deno.FsFile, "writeSync">, bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length;) at += file.writeSync(bytes.subarray(at));
 }
 
-/** Readers see the old or the new text, never half. @param isSynced also after a power failure */
+/** Writes a file atomically, by rename. @param isSynced syncs it first, to stay atomic across a power failure */
 export async function writeTextAtomic(path: string, text: string, mode = 0o600, isSynced = false): Promise<void> {
   const temporary = `${path}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   try {

@@ -1,4 +1,4 @@
-/** Where the program is that a shell would start; null: nowhere. */
+/** Returns the path of a program on the PATH, or null if it is not found. */
 export async function findOnPath(program: string): Promise<string | null> {
   for (const directory of (Deno.env.get("PATH") ?? "").split(":")) {
     if (directory === "") continue;
@@ -6,7 +6,7 @@ export async function findOnPath(program: string): Promise<string | null> {
       const info = await Deno.stat(`${directory}/${program}`);
       if (info.isFile && ((info.mode ?? 0o111) & 0o111) !== 0) return `${directory}/${program}`;
     } catch {
-      // Not there.
+      // Try the next directory.
     }
   }
   return null;

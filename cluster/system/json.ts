@@ -1,7 +1,7 @@
 import { record } from "../../api/json_value.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 
-/** The fields of a JSON object. Whatever else the text or frame holds, also nothing or no JSON, has none. */
+/** Parses a JSON object. Returns `{}` for null, invalid JSON or any other JSON value. */
 export function fieldsOf(json: string | Uint8Array | null): Readonly<Record<string, unknown>> {
   try {
     return record(JSON.parse(json instanceof Uint8Array ? fromUtf8(json) : json ?? "null"));

@@ -1,6 +1,8 @@
 import type { Platform } from "../../platform/mod.ts";
 
-/** Tries a cgroup from where this process is. @return which limits would not hold, each a sentence with its cure */
+/**
+ * Tests creating a cgroup from this process. @return a message, with the fix, for each limit that cannot be enforced
+ */
 export async function tryCgroup(platform: Platform): Promise<readonly string[]> {
   const { openCgroups } = await import("../../containers/mod.ts");
   const name = `sauropod-trial-${crypto.randomUUID().slice(0, 8)}`;
@@ -9,7 +11,7 @@ export async function tryCgroup(platform: Platform): Promise<readonly string[]> 
   return cgroups.notes;
 }
 
-/** The same for a cgroup that systemd has delegated with these controllers. */
+/** Returns the unenforceable limits for a cgroup that systemd delegated with these controllers. */
 export async function judgeDelegated(controllers: readonly string[]): Promise<readonly string[]> {
   const { missingControllers } = await import("../../containers/mod.ts");
   return missingControllers([...controllers, "cpuacct"], await controllersOf("/sys/fs/cgroup"));

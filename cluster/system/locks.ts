@@ -3,8 +3,8 @@ import { DeadlineError, defaultWaitMs, stretched } from "./deadlines.ts";
 const lockPollMs = 20;
 
 /**
- * Takes an exclusive lock on a file. It ends when the file is closed, or with the process.
- * @param holder who else might hold it, for the error @throws DeadlineError
+ * Takes an exclusive lock on a file, held until the file is closed or the process exits.
+ * @param holder describes the likely holder in the timeout error @throws DeadlineError
  */
 export async function lockFile(path: string, holder: string, waitMs = defaultWaitMs): Promise<Deno.FsFile> {
   const file = await Deno.open(path, { create: true, write: true, mode: 0o600 });

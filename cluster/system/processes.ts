@@ -4,15 +4,15 @@ import { exists, readTextIfPresent, tryRead, writeTextAtomic } from "./files.ts"
 import { fieldsOf } from "./json.ts";
 import type { Command } from "./command.ts";
 
-/** Finding and ending processes by pid, guarded against a pid that the kernel has given to someone else. */
+/** Finds and stops processes by PID, guarding against PID reuse. */
 
-/** Starts a process that outlives this one, in a group of its own, with all that it says appended to `log`. */
+/** Starts a detached process in its own group, with its stdout and stderr appended to `log`. */
 export function spawnDetached(
   { program, args }: Command,
   log: string,
   options: Pick<Deno.CommandOptions, "cwd" | "env"> = {},
 ): Deno.ChildProcess {
-  // The shell only opens the log (O_APPEND) and becomes the program: crash traces survive whoever started it.
+  // The shell opens the log with O_APPEND and execs the program, so crash traces are kept after the parent exits.
   return new Deno.Command("sh", {
     args: ["-c", 'log=$1; shift; exec "$@" >>"$log" 2>&1', "sh", log, program, ...args],
     ...options,
@@ -33,7 +33,7 @@ export function identify(pid: number): ProcessId | null {
   return signalProcess(pid, 0) ? { pid, startTime: "" } : null;
 }
 
-/** Every process but this one; none where there is no /proc. */
+/** Returns the PIDs of all other processes, or none if there is no /proc. */
 export function runningPids(): number[] {
   try {
     return [...Deno.readDirSync("/proc")].map((entry) => Number(entry.name))
@@ -58,13 +58,13 @@ export async function recordProcess(path: string, process: ProcessId | null): Pr
   await writeTextAtomic(path, JSON.stringify(process) + "\n");
 }
 
-/** The process that a file names, if it still runs. */
+/** Returns the process recorded in a file, if it is still running. */
 export async function runningProcess(path: string): Promise<ProcessId | null> {
   const process = parseProcess(await readTextIfPresent(path));
   return process !== null && isAlive(process) ? process : null;
 }
 
-/** SIGKILL to it alone: what it has started runs on. */
+/** Sends SIGKILL to this process only, leaving its children running. */
 export async function killAlone(process: ProcessId, withinMs: number): Promise<void> {
   if (isAlive(process)) signalProcess(process.pid, "SIGKILL");
   await allGone([process], withinMs);
@@ -75,10 +75,12 @@ export function isAlive(process: ProcessId): boolean {
   return now !== null && (process.startTime === "" || now.startTime === process.startTime);
 }
 
-/** False when there is no such process. A negative pid names a process group. Signal 0 only asks. */
+/**
+ * Sends a signal, and returns false if there is no such process. A negative pid means a group. Signal 0 only probes.
+ */
 export function signalProcess(pid: number, signal: Deno.Signal | 0): boolean {
   try {
-    // Deno's types know names only; its runtime takes 0 as kill(2) does.
+    // Deno's types allow only signal names, but its runtime accepts 0 as kill(2) does.
     Deno.kill(pid, signal as Deno.Signal);
     return true;
   } catch {
@@ -86,7 +88,7 @@ export function signalProcess(pid: number, signal: Deno.Signal | 0): boolean {
   }
 }
 
-/** SIGTERM to all (each is a process group's leader), SIGKILL to those still there after `graceMs`. */
+/** Sends SIGTERM to each process's group, and SIGKILL to those that remain after `graceMs`. */
 export async function endProcesses(processes: readonly ProcessId[], graceMs: number): Promise<void> {
   const signalAll = (signal: Deno.Signal) => {
     for (const process of processes) {
@@ -94,7 +96,7 @@ export async function endProcesses(processes: readonly ProcessId[], graceMs: num
     }
   };
   signalAll("SIGTERM");
-  signalAll("SIGCONT"); // A paused process cannot handle the first.
+  signalAll("SIGCONT"); // A paused process could not handle SIGTERM.
   if (await allGone(processes, graceMs)) return;
   signalAll("SIGKILL");
   await allGone(processes, graceMs);
@@ -109,12 +111,12 @@ export async function allGone(processes: readonly ProcessId[], withinMs: number)
   }
 }
 
-/** Memory that belongs to this process: its proportional share of what it maps (PSS), in bytes; 0 where unknown. */
+/** Returns a process's proportional set size (PSS) in bytes, or 0 if it is unknown. */
 export function residentBytes(pid: number): number {
   return Number(/^Pss:\s+(\d+) kB/m.exec(tryRead(`/proc/${pid}/smaps_rollup`) ?? "")?.[1] ?? 0) * 1024;
 }
 
-/** Handles signals until the result is disposed of. By default those that ask a process to end. */
+/** Handles signals, by default SIGINT and SIGTERM, until the result is disposed. */
 export function onSignals(handler: () => void, signals: readonly Deno.Signal[] = ["SIGINT", "SIGTERM"]): Disposable {
   for (const signal of signals) Deno.addSignalListener(signal, handler);
   return { [Symbol.dispose]: () => signals.forEach((signal) => Deno.removeSignalListener(signal, handler)) };

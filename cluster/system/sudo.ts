@@ -20,13 +20,13 @@ export function accountOf(uid: number): Account | null {
   return home === undefined ? null : { name, uid, gid: Number(gid), home };
 }
 
-/** The ordinary user who became root by sudo; null: this process is not root, or not by sudo. */
+/** Returns the user who invoked sudo, or null if this process is not running as root through sudo. */
 export function sudoCaller(): Account | null {
   const uid = Deno.env.get("SUDO_UID") ?? "";
   return Deno.uid() === 0 && /^[1-9]\d*$/.test(uid) ? accountOf(Number(uid)) : null;
 }
 
-/** Under sudo, what root has just created in a directory of the calling user is given to that user. */
+/** Under sudo, changes a new file's owner to the invoking user if that user owns its parent directory. */
 export async function giveToCaller(path: string): Promise<void> {
   const caller = sudoCaller();
   if (caller !== null && (await Deno.stat(dirname(path))).uid === caller.uid) {

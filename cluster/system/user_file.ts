@@ -6,7 +6,7 @@ import { mayExist } from "./files.ts";
 /** The largest configuration, manifest or certificate that is read. */
 export const maxUserFileBytes = 64 * 1024 * 1024;
 
-/** The bytes of a file that a user has named; it may be a pipe. @throws CliError with the file and the reason */
+/** Reads a user-specified file, which may be a pipe. @throws CliError with the path and the reason */
 export async function readUserBytes(path: string): Promise<Uint8Array> {
   try {
     return await readBounded((await Deno.open(path)).readable, path);
@@ -16,19 +16,19 @@ export async function readUserBytes(path: string): Promise<Uint8Array> {
   }
 }
 
-/** @param name of the source, for the error @throws CliError beyond {@linkcode maxUserFileBytes} */
+/** @param name the source's name for the error @throws CliError if it exceeds {@linkcode maxUserFileBytes} */
 export async function readBounded(source: ReadableStream<Uint8Array>, name: string): Promise<Uint8Array> {
   const bytes = await readUpTo(source, maxUserFileBytes);
   if (bytes !== null) return bytes;
   throw usageError(`Cannot read ${name}: it is larger than ${maxUserFileBytes / 2 ** 20} MiB`);
 }
 
-/** The text of a file that somebody wrote and named to us. @throws CliError with the file, the line and the reason */
+/** Reads a user-specified text file. @throws CliError with the path, the line and the reason */
 export async function readUserFile(path: string): Promise<string> {
   return userText(await readUserBytes(path), path);
 }
 
-/** The same of bytes that have been read. @param path of the source, for the error */
+/** Decodes the bytes of a user's text file. @param path the source's name for the error */
 export function userText(bytes: Uint8Array, path: string): string {
   try {
     return textOfFile(bytes);
@@ -38,12 +38,12 @@ export function userText(bytes: Uint8Array, path: string): string {
   }
 }
 
-/** The same, or null when there is no such file. */
+/** Like {@linkcode readUserFile}, but returns null if the file does not exist. */
 export async function readUserFileIfPresent(path: string): Promise<string | null> {
   return await mayExist(path) ? await readUserFile(path) : null;
 }
 
-/** Writes a file that a user has named. What was there is replaced only once all is written. */
+/** Writes a user-specified file. An existing one is replaced only after everything is written. */
 export async function writeUserFile(path: string, content: ReadableStream<Uint8Array>): Promise<void> {
   const present = await Deno.stat(path).catch(() => null);
   // A pipe or a device has no content to lose, and must not be replaced.
@@ -59,7 +59,7 @@ export async function writeUserFile(path: string, content: ReadableStream<Uint8A
   }
 }
 
-/** For a file that is written only after long work. Changes nothing. @throws CliError when it could not be written */
+/** Checks, before long work, that its output file can be written. It changes nothing. @throws CliError */
 export async function requireWritableFile(path: string): Promise<void> {
   try {
     const present = await Deno.stat(path).catch(() => null);
@@ -71,7 +71,7 @@ export async function requireWritableFile(path: string): Promise<void> {
   }
 }
 
-/** For a command that changes its working directory before it uses the path. */
+/** Makes a path absolute, for a command that changes its working directory before using it. */
 export function absolute<T extends string | undefined>(path: T): T | string {
   return path === undefined || path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
 }

@@ -4,7 +4,7 @@ import type { ApiServerConfig } from "../../apiserver/mod.ts";
 import { isHub, serviceCidr, simulatedRange, tcpEndpoint } from "../model/mod.ts";
 import type { InstanceContext } from "./context.ts";
 
-/** The part of an apiserver's configuration that follows from the topology and the spec. @param keys sign and verify tokens */
+/** Derives an apiserver's configuration from the topology and the spec. @param keys the ServiceAccount token keys */
 export function apiServerConfig(
   { spec, instance, timers, identity }: InstanceContext,
   keys: { readonly privateKeyPem: string; readonly publicKeyPem: string },
@@ -19,7 +19,7 @@ export function apiServerConfig(
     tls: identity("apiserver"),
     kubeletClient: identity("apiserver-kubelet-client"),
     serviceAccount: { ...keys, issuer: "https://kubernetes.default.svc.cluster.local" },
-    // Where nobody judges nodes, nobody would take away the taint that a new one is given.
+    // Without the node lifecycle controller, nothing would remove the taint that new nodes get.
     admissionPlugins: {
       enable,
       disable: spec.nodeLifecycle === false || !isControllerEnabled("nodelifecycle", spec.controllers)

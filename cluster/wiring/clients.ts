@@ -4,10 +4,10 @@ import type { RestClient } from "../../client/types.ts";
 import type { TlsIdentity } from "../../platform/mod.ts";
 import type { InstanceContext } from "./context.ts";
 
-/** For requests that are under way when the apiservers change. Watches are opened again after it. */
+/** How long in-flight requests may finish when the set of apiservers changes. Watches then reconnect. */
 const finishMs = 5_000;
 
-/** A transport to the apiservers, however many they are by now. */
+/** Returns a transport to the apiservers that follows changes in their number. */
 export function apiTransport(
   { currentSpec, platform }: Pick<InstanceContext, "currentSpec" | "platform">,
   options: Omit<TransportOptions, "endpoints">,
@@ -30,12 +30,12 @@ export function apiTransport(
   };
 }
 
-/** For leader election: a renewal that one apiserver leaves unanswered must reach the next before the deadline. */
+/** Returns a transport for leader election, whose short timeout lets a renewal retry elsewhere before its deadline. */
 export function electionTransport(context: InstanceContext, tls: TlsIdentity): Transport {
   return apiTransport(context, { tls, requestTimeoutMs: context.timers.leaderElection.renewDeadlineMs / 3 });
 }
 
-/** A component's client, whose writes leave no managed fields. */
+/** Returns a component's client, whose writes do not record managed fields. */
 export function componentClient(name: string, transport: Transport, encoding: "json" | "msgpack" = "json"): RestClient {
   return createRestClient(transport, { encoding, unmanaged: true, userAgent: `sauropod-${name}` });
 }

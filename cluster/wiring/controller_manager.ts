@@ -21,8 +21,8 @@ export function startControllerManagerInstance(
   const clientOver = (transport: Transport) => componentClient("controller-manager", transport);
   const electionClient = clientOver(electionTransport(context, tls));
   const transport = apiTransport(context, { tls });
-  // Writes that are decided together are sent as one batch. A batch does not wait for earlier ones, since a slow
-  // webhook would then hold up everything.
+  // Concurrent writes are sent as one batch. Batches do not wait for each other, or a slow webhook would block them
+  // all.
   const client = clientOver(createBatchingTransport(transport, Infinity));
   const eventClient = clientOver(createBatchingTransport(transport));
   const manager = startControllerManager({

@@ -7,7 +7,7 @@ import { hasDns } from "../host/addons/mod.ts";
 import { layout } from "../directory/mod.ts";
 import type { InstanceContext } from "./context.ts";
 
-/** The part of a kubelet's configuration that follows from the topology and the spec. */
+/** Derives a kubelet's configuration from the topology and the spec. */
 export function kubeletConfig({ spec, instance, timers, dataDirectory, identity }: InstanceContext): KubeletConfig {
   const worker = must(instance.worker, "a kubelet runs on a worker");
   const machine = spec.joined && (spec.listen ?? spec.joined.address);
@@ -22,7 +22,7 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
       ...spec.joined && { [otherDiskLabel]: "true" },
       ...hasOtherMachines(spec) && { [diskLabel]: spec.joined?.node ?? "" },
     },
-    // For a Node that was deleted while its machine was off: without it, no route would lead to its pods.
+    // This restores the annotation that pod routes need, in case the Node was deleted while its machine was off.
     annotations: machine === undefined ? undefined : { [machineAnnotation]: machine },
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     hasOwnRoot: spec.isolateNodes === true,

@@ -20,7 +20,10 @@ import {
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 
-/** Among several control-plane machines, the holder of a Lease admits machines, changes the store's members, and has the virtual IP. */
+/**
+ * With several control-plane machines, the Lease holder admits machines, manages store members and holds the virtual
+ * IP.
+ */
 export function startMachinesInstance(
   context: InstanceContext,
   routes: PodRoutes,
@@ -44,7 +47,7 @@ export function startMachinesInstance(
     if (virtualIp === undefined) return;
     holding = holding.then(() => holdVirtualIp(virtualIp, leadership, reporter("virtualIp"), platform));
   }
-  // The only control-plane machine needs no Lease.
+  // A sole control-plane machine needs no Lease.
   if (own === undefined && joinedAs === null) hold(stopped.signal);
   const election: LeaderElection | undefined = own && runLeaderElection({
     namespace: "kube-system",
@@ -76,7 +79,7 @@ export function startMachinesInstance(
   return {
     ready: controller.ready,
     async stop() {
-      // The address goes before the Lease does.
+      // Release the virtual IP before the Lease.
       stopped.abort();
       await holding;
       await election?.stop();

@@ -23,7 +23,7 @@ export function startSchedulerInstance(
     timers: { ...timers.leaderElection, alignsRenewals: alignsRequests(spec) },
     ...hostConfig,
   }, {
-    // Binds leave together; so do Events, of which a batch would hold binds up.
+    // Bindings and Events are batched separately, so that Events do not delay bindings.
     client: clientOver(createBatchingTransport(transport)),
     eventClient: clientOver(createBatchingTransport(transport)),
     electionClient: clientOver(electionTransport(context, tls)),

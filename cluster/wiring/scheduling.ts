@@ -14,13 +14,13 @@ export function schedulingOf({ schedulerProfiles, featureGates = [] }: ClusterSp
   };
 }
 
-/** Null: none of the schedulers knows the pod. @param pod `namespace/name` */
+/** Asks the schedulers to explain a pod, given as `namespace/name`. Returns null if none of them knows it. */
 export async function askWhy(spec: ClusterSpec, pod: string): Promise<Why | null> {
   const answers: Why[] = [];
   for (const { name } of instancesOfKind(spec, "scheduler")) {
     const text = await askComponent(spec.name, name, `/why?${new URLSearchParams({ pod })}`);
     if (text !== null) answers.push(JSON.parse(text));
   }
-  // All know the cluster; the one that led then knows the decision.
+  // Prefer the latest decision, which only the scheduler that was leader at the time has.
   return answers.sort((a, b) => (b.decision?.at ?? 0) - (a.decision?.at ?? 0))[0] ?? null;
 }

@@ -24,9 +24,9 @@ import {
 } from "../model/mod.ts";
 import type { InstanceContext } from "./context.ts";
 
-/** Telling of a new leader waits until the first writes through it are answered. */
+/** Reporting a new leader is delayed, so that it does not compete with the first writes. */
 const roleDelayMs = 50;
-/** The commit index moves all the time: telling it once a second is enough for people. */
+/** The commit index changes constantly, so it is reported only once a second. */
 const detailMs = 1_000;
 
 export async function startStoreInstance(
@@ -54,7 +54,7 @@ export async function startStoreInstance(
       }),
       join: !firstStoreMembers(spec).includes(instance.number),
       dataDirectory: `data/${instance.name}`,
-      // A store that is wrong on purpose must get to show it.
+      // A deliberately buggy store gets no watermark, which would stop it before the bug could be observed.
       ...(bug === undefined ? { watermark: await watermarkOf(platform.disk, ".", spec, instance.name) } : {}),
       timers: timers.store,
       ...memberOptions(spec.storeOptions ?? {}),
@@ -64,17 +64,17 @@ export async function startStoreInstance(
     { ...platform, disk, ...omitUndefined({ tracer }) },
     bug === undefined || bug === "skip-fsync" ? {} : { createRaft: (config) => createWrongRaft(bug, config) },
   );
-  const tell = () => {
+  const reportStatus = () => {
     const { leaderId, term, commitIndex, revision } = member.status();
     const role = leaderId === instance.name ? "leader" : leaderId === "" ? "no leader" : "follower";
     reportRole(role, `term ${term}, commit ${commitIndex}, revision ${revision}`);
   };
-  const keepTelling = () => {
-    tell();
-    platform.timers.schedule(alignedDelayMs(platform.clock.now(), detailMs), keepTelling);
+  const reportPeriodically = () => {
+    reportStatus();
+    platform.timers.schedule(alignedDelayMs(platform.clock.now(), detailMs), reportPeriodically);
   };
-  keepTelling();
-  member.onLeaderChange(() => platform.timers.schedule(roleDelayMs, tell));
+  reportPeriodically();
+  member.onLeaderChange(() => platform.timers.schedule(roleDelayMs, reportStatus));
   return member;
 }
 
@@ -83,7 +83,7 @@ export function wasRemoved(error: unknown): boolean {
   return error instanceof StoreError && error.code === "MemberNotFound";
 }
 
-/** A client of the cluster's own members, which asks the nearest first. */
+/** Returns a client of the cluster's own store members that tries the nearest first. */
 export function connectMembers({ spec, currentSpec, instance, identity, platform }: InstanceContext): Store {
   const currentEndpoints = () => storeClientAddresses(currentSpec());
   return connectStore({ ...storeAccess(spec, identity, instance.number), currentEndpoints }, platform);

@@ -32,7 +32,7 @@ export async function forwardPort(
   { from, to }: { readonly from: string; readonly to: string | (() => readonly string[]) },
   { streams }: Pick<Network, "streams">,
 ): Promise<StreamListener> {
-  let [passing, turn] = [0, 0];
+  let [activeConnections, turn] = [0, 0];
   async function dial(): Promise<ByteConnection | null> {
     const targets = typeof to === "string" ? [to] : to();
     const first = turn++;
@@ -45,13 +45,13 @@ export async function forwardPort(
   }
   async function pass(client: ByteConnection): Promise<void> {
     let server: ByteConnection | null = null;
-    passing++;
+    activeConnections++;
     try {
-      if (passing > connectionsMax) return;
+      if (activeConnections > connectionsMax) return;
       server = await dial();
       if (server !== null) await splice(client, server, { bufferBytes, until: "both" });
     } finally {
-      passing--;
+      activeConnections--;
       client.close();
       server?.close();
     }

@@ -1,4 +1,4 @@
-/** Holds the containers still that can write to what a backup saves. Signals work without root and without cgroups. */
+/** Pauses the containers that can write to backed-up files. It uses signals, which need neither root nor cgroups. */
 import { utf8 } from "../../../base/bytes.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
@@ -6,11 +6,11 @@ import { signalProcess, tryRead } from "../../system/mod.ts";
 import { isStopped } from "../../host/supervisor/mod.ts";
 import { readProcessTable } from "../control/mod.ts";
 
-/** Reads process IDs, and continues them when its input ends: also when the command that paused them is killed. */
+/** A script that reads PIDs and resumes them when its stdin closes, even if the command that paused them was killed. */
 const continueAtEnd = 'pids=$(cat); [ -z "$pids" ] || kill -CONT $pids';
-/** A line of mountinfo for a writable mount whose source is a volume, or lies in an isolated node's root. */
+/** Matches a mountinfo line for a writable mount of a volume or of an isolated node's root. */
 const savedMount = /^(\S+ ){3}\S*\/(volumes\/[^/ ]+|data\/kubelet-[^/ ]+\/root)(\/\S*)? \S+ rw/;
-/** An emptyDir or a ConfigMap, which lies in `volumes/` of the pod's own directory. */
+/** Matches a mount of an emptyDir or ConfigMap, which is under the pod's own directory. */
 const podMount = /^(\S+ ){3}\S*\/data\/kubelet-[^/ ]+\/pods\//;
 const stopMs = 2_000;
 
@@ -22,18 +22,18 @@ export class Pause implements AsyncDisposable {
     stdin: "piped",
     stdout: "null",
     stderr: "null",
-    // Out of reach of the terminal's Ctrl-C.
+    // Detach it from the terminal's Ctrl-C.
     detached: true,
   }).spawn();
   readonly #input = this.#guard.stdin.getWriter();
 
-  /** @param name of the cluster */
+  /** @param name the cluster's name */
   constructor(name: string, platform: Platform) {
     this.#name = name;
     this.#platform = platform;
   }
 
-  /** Stops those that run now. A process may fork before it stops, so this repeats until it finds none. */
+  /** Stops all running writers. A process may fork before it stops, so this repeats until none is left. */
   async stopWriters(): Promise<void> {
     await poll(this.#platform, { timeoutMs: stopMs, intervalMs: 2 }, async () => {
       const running = writersOf(this.#name).filter((pid) => !isStopped(pid) && isLive(pid));
@@ -53,7 +53,7 @@ function isLive(pid: number): boolean {
   return !/^State:\s+Z/m.test(tryRead(`/proc/${pid}/status`) ?? "State: Z");
 }
 
-/** Parents before their children, so that no shell sees a job of its own stop. */
+/** Returns the writers' PIDs, parents first, so that no shell sees one of its jobs stop. */
 function writersOf(name: string): number[] {
   const { parents, marked } = readProcessTable(name);
   const children = Map.groupBy(parents.keys(), (pid) => parents.get(pid));

@@ -43,9 +43,9 @@ import { findImages, liesInCluster } from "./save.ts";
 
 export interface RestoreOptions extends BringUpOptions {
   readonly name: string;
-  /** Also replace a cluster that the backup was not taken of. */
+  /** Allows replacing a cluster other than the one that was backed up. */
   readonly replace: boolean;
-  /** Absent: the address in the backup, if this machine has it. */
+  /** Defaults to the backup's address, if this machine has it. */
   readonly listen?: string | undefined;
   readonly loadImages: (archive: string) => Promise<void>;
 }
@@ -56,7 +56,7 @@ export interface Restored {
   readonly readyPods: ReadonlySet<string>;
 }
 
-/** Starts the cluster of a verified backup. If that fails, the cluster of this name is as it was before, or absent. */
+/** Restores and starts the cluster of a verified backup. On failure, any existing cluster is left as it was. */
 export async function restoreCluster(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
   const name = checkName(options.name);
   if (await liesInCluster(await Deno.realPath(backup.path), name)) {
@@ -72,7 +72,7 @@ function loggerOf({ onProgress }: RestoreOptions): (line: string) => void {
 
 async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
   const { name } = options;
-  // The remains of an interrupted command count as this cluster's own.
+  // Addresses held by an interrupted command's leftovers count as this cluster's own.
   const present = await readSpec(name).catch(() => null);
   const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: loggerOf(options) });
   await requireMergeable(name, null, spec.kindName);
@@ -87,7 +87,7 @@ async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: P
     await discardRestore(name, options, platform);
     return { spec: started, readyPods };
   } catch (error) {
-    await removeLocked(name, platform).catch(() => {}); // what failed first says more
+    await removeLocked(name, platform).catch(() => {}); // The original error is more informative.
     throw error;
   }
 }
@@ -152,7 +152,7 @@ async function requireReplaceable(
   await requireExchangeable(name);
 }
 
-/** Lays out all files of the restored cluster beside the present ones, which may be in use. */
+/** Stages the restored cluster's files next to the current ones, which may still be in use. */
 async function stage(
   { path, manifest }: Backup,
   spec: ClusterSpec,
@@ -188,7 +188,7 @@ async function stage(
   return store.objects.readyPods;
 }
 
-/** All clusters share the image store, and a later build may have no other name than the one that the backup takes. */
+/** Retags the local images whose names the backup will overwrite, because they may have no other name. */
 async function keepReplacedImages(
   saved: Manifest["images"],
   log: (line: string) => void,
@@ -202,14 +202,14 @@ async function keepReplacedImages(
   }
 }
 
-/** Waits until the pods that were Ready are so again, or have ended. @returns `namespace/name` of those that are not */
+/** Waits for the previously Ready pods to become Ready or finish. @returns `namespace/name` of those that did not */
 export async function waitForPods({ spec, readyPods }: Restored, timeoutMs: number, platform: Platform) {
   const client = adminClient(spec, platform);
   const isLate = (pod: Readonly<Pod>) =>
     readyPods.has(pod.metadata?.uid ?? "") && !isReady(pod) &&
     !["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
   let late: readonly Readonly<Pod>[] = [];
-  // Each poll lists all pods, so a large cluster is asked less often.
+  // Each poll lists all pods, so the interval grows with the cluster's size.
   await poll(platform, { timeoutMs, intervalMs: 50 + readyPods.size }, async () => {
     late = (await client.list<Pod>(pods)).items.filter(isLate);
     return late.length === 0;

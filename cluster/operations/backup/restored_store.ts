@@ -1,4 +1,4 @@
-/** The part of a restore that snapshots and backups share: from a saved store to the state of a cluster's members. */
+/** The restore steps that snapshots and backups share, which turn a saved store into the members' initial state. */
 import { createLocalVolumes } from "../../../controllers/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { readState, type RestoredState, seedMember } from "../../../store/mod.ts";
@@ -11,11 +11,11 @@ import { reserveRevision } from "../reshape/mod.ts";
 
 export interface RestoredStore {
   readonly state: RestoredState;
-  /** The rewriter's findings are complete once a member has been seeded with `state`. */
+  /** The rewriter has its full results only after a member has been seeded with `state`. */
   readonly objects: ObjectRewriter;
 }
 
-/** @param saved.directory that of the saved cluster; null: unknown @throws StoreError, DiskError */
+/** @param saved.directory the saved cluster's directory, or null if unknown @throws StoreError, DiskError */
 export async function readRestoredStore(
   saved: { readonly path: string; readonly directory: string | null },
   spec: ClusterSpec,
@@ -36,7 +36,7 @@ export async function readRestoredStore(
   return { state, objects };
 }
 
-/** Writes the data directories of all members below `root`, which has none yet. */
+/** Creates the data directories of all members under `root`. */
 export async function seedMembers(
   root: string,
   spec: ClusterSpec,
@@ -51,8 +51,9 @@ export async function seedMembers(
 }
 
 /**
- * Creates the volumes that the restore has not brought, empty, and returns warnings about all data that it lacks.
- * @param root holds the restored cluster's `volumes/` @param isCopy the saved cluster may still run beside this one
+ * Creates empty directories for the volumes that were not restored, and returns warnings about missing data.
+ * @param root the directory that contains the restored `volumes/`
+ * @param isCopy whether the saved cluster may still be running alongside this one
  */
 export async function completeVolumes(
   { objects }: RestoredStore,

@@ -24,21 +24,21 @@ import { entryNames, formatVersion, type Manifest } from "./format.ts";
 import { imageNames } from "./objects.ts";
 import { Pause } from "./pause.ts";
 
-/** A pod that starts during the copy is not paused, and may spoil it. */
+/** The copy is retried, because a pod that starts during it is not paused and may modify files. */
 const attempts = 3;
 
 export interface SaveRequest {
   readonly name: string;
-  /** Absolute. */
+  /** An absolute path. */
   readonly path: string;
   readonly withImages: boolean;
-  /** Receives a warning about a lost volume. Absent: such a save fails, as does one that would replace an earlier backup. */
+  /** Called if a volume is missing. Without this callback, or if it would overwrite a backup, such a save fails. */
   readonly onWarning?: (line: string) => void;
-  /** Is told the file that is being written, which an interrupted caller removes. */
+  /** Called with the temporary file's path, so that the caller can remove it when interrupted. */
   readonly onDraft?: (path: string) => void;
 }
 
-/** Saves a running or stopped cluster as of one moment. An earlier backup at `path` is replaced once this one is whole. */
+/** Saves a consistent backup of a running or stopped cluster. An existing backup is replaced only on success. */
 export async function saveCluster(request: SaveRequest, platform: Platform): Promise<Manifest> {
   const { name, withImages } = request;
   using _lock = await lockLifecycle(name, platform);
@@ -51,7 +51,7 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   const spec = await requireSpec(name);
   await requireSavable(spec, platform);
   requireKeys(spec);
-  // Named after the cluster, whose lock is held: the next save replaces what a killed one has left.
+  // The name is fixed per cluster, so the next save overwrites a killed one's leftovers. The lock prevents clashes.
   const draft = `${path}.${spec.clusterId.slice(0, 8)}.tmp`;
   const snapshot = `${dataDirectory(name)}/${layout.run}/backup.snap`;
   request.onDraft?.(draft);
@@ -85,7 +85,7 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   }
 }
 
-/** @returns the path without links */
+/** Checks that the backup may be written to `path`, and returns it with symlinks resolved. */
 async function requireTarget(path: string, name: string): Promise<string> {
   const real = await Deno.realPath(path).catch(() => null);
   const present = real === null ? null : await Deno.stat(real);
@@ -127,7 +127,7 @@ interface Copy {
   readonly withImages: boolean;
 }
 
-/** If no file changes from before the store's snapshot until after the copy, all of it is of the snapshot's moment. */
+/** Copies the store and files with writers paused. The copy is consistent if the files' fingerprint is unchanged. */
 async function copyPaused({ name, draft, snapshot, withImages }: Copy, platform: Platform): Promise<Manifest> {
   const directory = dataDirectory(name);
   await using pause = new Pause(name, platform);
@@ -164,7 +164,7 @@ async function saveStore(spec: ClusterSpec, path: string, platform: Platform): P
   } else await withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform));
 }
 
-/** Returns the images of these names that this machine has. */
+/** Returns those of the named images that are in the local image store. */
 export async function findImages(names: readonly string[], platform: Platform): Promise<Manifest["images"]> {
   if (names.length === 0 || !exists(imageDirectory())) return [];
   const store = await openImageStore(platform);
@@ -181,7 +181,7 @@ export async function findImages(names: readonly string[], platform: Platform): 
 
 async function appendImages(draft: string, { images }: Manifest, store: ImageStore): Promise<void> {
   const names = images.map(({ name }) => name);
-  // The size stands before the content. Reading twice is cheaper than a second copy on the disk.
+  // The tar header needs the size first. Reading the images twice is cheaper than a temporary copy.
   let sizeBytes = 0;
   for await (const chunk of await store.save(names)) sizeBytes += chunk.length;
   using file = await Deno.open(draft, { append: true });

@@ -1,15 +1,15 @@
-/** Writes the entries of a backup into an empty directory, and nowhere else. */
+/** Extracts a backup into an empty directory, guarding against path traversal. */
 import { type TarEntry, TarError, type TarSink, textOfTar } from "../../../containers/mod.ts";
 import { DiskError, type FileTree, type TreeFile } from "../../../platform/mod.ts";
 import { entryNames, maxPathBytes, ownerOf } from "./format.ts";
 
 const topFiles: readonly string[] = [entryNames.manifest, entryNames.spec, entryNames.store, entryNames.images];
-/** A run of zeros of this length becomes a hole again. */
+/** A run of zeros of this length is restored as a sparse-file hole. */
 const holeBytes = 4_096;
 
 /**
- * Refuses what `save` never writes. Each entry is new and lies in a directory that an earlier entry has made, so no path
- * leads through a link.
+ * Rejects entries that `save` would never write. Each must be unique and inside a directory that an earlier entry
+ * created, so no path can go through a symlink.
  */
 export class EntryChecker {
   readonly #kinds = new Map<string, TarEntry["kind"]>([["", "directory"]]);
@@ -42,9 +42,9 @@ export class TreeWriter implements TarSink {
   readonly #tree: FileTree;
   readonly #checker = new EntryChecker();
   readonly #directories: TarEntry[] = [];
-  /** Device nodes that this user may not make. */
+  /** The device nodes that this user was not permitted to create. */
   readonly #skipped = new Set<string>();
-  /** For each kind of thing that could not be restored, how often that was so and the first path. */
+  /** For each category of item that could not be restored, its count and first path. */
   readonly #losses = new Map<string, { readonly path: string; count: number }>();
   #current: { readonly entry: TarEntry; readonly file: TreeFile } | null = null;
 
@@ -63,11 +63,11 @@ export class TreeWriter implements TarSink {
       this.#directories.push(entry);
     } else if (kind === "link") {
       this.#tree.makeLink(path, link);
-      this.#describe(entry);
-    } else if (ifPermitted(() => this.#tree.makeDevice(path, kind, major, minor))) this.#describe(entry);
+      this.#applyMetadata(entry);
+    } else if (ifPermitted(() => this.#tree.makeDevice(path, kind, major, minor))) this.#applyMetadata(entry);
     else {
       this.#skipped.add(path);
-      this.#lose("device nodes", path);
+      this.#recordLoss("device nodes", path);
     }
   }
 
@@ -88,15 +88,15 @@ export class TreeWriter implements TarSink {
     const { entry, file } = this.#current;
     file.truncate(entry.sizeBytes);
     this.abandon();
-    this.#describe(entry);
+    this.#applyMetadata(entry);
   }
 
   /**
-   * Directories come last: they may be read-only, and writing into them changes their times.
-   * @returns a sentence about what this user could not restore, or null
+   * Applies directory metadata last, because directories may be read-only and writes change their mtime.
+   * @returns a warning about what this user could not restore, or null
    */
   finish(): string | null {
-    for (const entry of this.#directories.toReversed()) this.#describe(entry);
+    for (const entry of this.#directories.toReversed()) this.#applyMetadata(entry);
     this.#tree.sync();
     const losses = [...this.#losses].map(([what, { path, count }]) => `${what} (${count}, such as ${textOfTar(path)})`);
     return losses.length === 0 ? null : `Only root can restore all of this backup. Left out: ${losses.join("; ")}`;
@@ -108,21 +108,21 @@ export class TreeWriter implements TarSink {
     this.#current = null;
   }
 
-  #describe(entry: TarEntry): void {
+  #applyMetadata(entry: TarEntry): void {
     const { path, kind, extended } = entry;
     // Without privileges, a directory that its owner may not write to could never be removed.
     const mode = kind === "directory" && !this.#tree.privileged ? entry.mode | 0o700 : entry.mode;
     this.#tree.setAttributes(path, kind === "name" ? "file" : kind, { ...entry, mode });
     if (entry.uid !== 0 || entry.gid !== 0) {
       const made = this.#tree.stat(path);
-      if (made?.uid !== entry.uid || made.gid !== entry.gid) this.#lose("owners of files", path);
+      if (made?.uid !== entry.uid || made.gid !== entry.gid) this.#recordLoss("owners of files", path);
     }
     for (const [name, value] of extended) {
-      if (!ifPermitted(() => this.#tree.setExtended(path, name, value))) this.#lose("extended attributes", path);
+      if (!ifPermitted(() => this.#tree.setExtended(path, name, value))) this.#recordLoss("extended attributes", path);
     }
   }
 
-  #lose(what: string, path: string): void {
+  #recordLoss(what: string, path: string): void {
     if (ownerOf(path) === "pods") this.#losses.getOrInsert(what, { path, count: 0 }).count++;
   }
 }
@@ -132,7 +132,7 @@ function isZeros(bytes: Uint8Array, start: number): boolean {
   return true;
 }
 
-/** Device nodes and some attributes need the host's root. */
+/** Returns false if `work` is denied permission, as device nodes and some attributes need real root. */
 function ifPermitted(work: () => void): boolean {
   try {
     work();

@@ -1,4 +1,6 @@
-/** Backups that the supervisor saves by itself. Their directory says when one is due, so a restart loses nothing. */
+/**
+ * Scheduled backups, run by the supervisor. The backup directory determines when one is due, so restarts are harmless.
+ */
 import { basename } from "node:path";
 import { nextDelayMs } from "../../../base/backoff.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
@@ -19,12 +21,12 @@ export interface ScheduledBackup {
   readonly savedAtMs: number;
 }
 
-/** Beside the cluster's directory, so that `down` keeps it. No cluster can have that name. */
+/** Backups are kept outside the cluster's directory, so that they survive `down`. */
 export function backupDirectory({ name }: Identity): string {
   return `${homeDirectory()}/.backups/${name}`;
 }
 
-/** With the ID, so that a new cluster of the same name never rotates its predecessor's backups out. */
+/** The prefix includes the ID, so that a new cluster of the same name never prunes its predecessor's backups. */
 function prefixOf(spec: Identity): string {
   return `${backupDirectory(spec)}/${spec.clusterId.slice(0, 8)}-`;
 }
@@ -38,12 +40,14 @@ async function ownFiles(spec: Identity): Promise<string[]> {
   return paths.filter((path) => path.startsWith(prefixOf(spec))).sort();
 }
 
-/** Exists only while the names do not sort in the order of saving, because the clock was set back. One name a line. */
+/**
+ * The file that lists the backups in save order. It exists only if a clock change has made their names sort wrongly.
+ */
 function orderPath(spec: Identity): string {
   return `${backupDirectory(spec)}/.${spec.clusterId.slice(0, 8)}.order`;
 }
 
-/** The oldest first. A file that was renamed is not among them. */
+/** Returns the scheduled backups, oldest first. Renamed files are ignored. */
 export async function scheduledBackups(spec: Identity): Promise<ScheduledBackup[]> {
   const order = (await readTextIfPresent(orderPath(spec)))?.split("\n") ?? [];
   const rank = (path: string) => order.includes(basename(path)) ? order.indexOf(basename(path)) : order.length;
@@ -53,12 +57,12 @@ export async function scheduledBackups(spec: Identity): Promise<ScheduledBackup[
   });
 }
 
-/** Backups from the future do not count: a clock that was wrong once must not suspend the schedule. */
+/** Backups with future timestamps are ignored, so that a wrong clock cannot suspend the schedule. */
 export function isDue(backups: readonly ScheduledBackup[], everyMs: number, nowMs: number): boolean {
   return !backups.some(({ savedAtMs }) => savedAtMs <= nowMs && nowMs - savedAtMs < everyMs);
 }
 
-/** Removes the oldest backups beyond `keep`. @param newest was just saved, and stays */
+/** Removes the oldest backups beyond `keep`. @param newest the backup just saved, which is always kept */
 export async function prune(spec: Identity, newest: string, keep: number): Promise<void> {
   const others = (await scheduledBackups(spec)).map(({ path }) => path).filter((path) => path !== newest);
   const surplus = others.slice(0, Math.max(0, others.length - (keep - 1)));
@@ -68,12 +72,12 @@ export async function prune(spec: Identity, newest: string, keep: number): Promi
   else await writeTextAtomic(orderPath(spec), order.join("\n"));
 }
 
-/** A killed save has left its draft under a name that never comes again. */
+/** Removes the temporary files of killed saves, which later saves would not overwrite. */
 export async function removeDrafts(spec: Identity): Promise<void> {
   for (const path of await ownFiles(spec)) if (/\.backup\.\w{8}\.tmp$/.test(path)) await Deno.remove(path);
 }
 
-/** Says why the scheduled backups of a running cluster do not work, or returns null. */
+/** Returns why a running cluster's scheduled backups are failing, or null if they are not. */
 export async function backupProblem(spec: Identity): Promise<{ readonly cause: string; readonly cure: string } | null> {
   const cure = `check that ${backupDirectory(spec)} is a writable directory with free space; ` +
     `a failed backup is tried again within ${retryBackoff.maxMs / 60_000} minutes`;
@@ -84,8 +88,8 @@ export async function backupProblem(spec: Identity): Promise<{ readonly cause: s
 }
 
 /**
- * Runs in the supervisor, whose working directory is the cluster's, until `signal` aborts. Each save has a process of its
- * own, since it blocks while it copies.
+ * Runs the schedule in the supervisor until `signal` aborts. The working directory must be the cluster's. Each save
+ * runs in a subprocess, because it blocks while copying.
  */
 export async function runBackupSchedule(
   readSpec: () => ClusterSpec,
@@ -111,7 +115,7 @@ export async function runBackupSchedule(
       if (signal.aborted) return;
       retryMs = nextDelayMs(retryBackoff, retryMs);
       log.error("a scheduled backup failed", { error: String(error) });
-      // The write fails on a full disk, which `status` reports by itself.
+      // This write fails on a full disk, which `status` reports separately.
       await writeTextAtomic(layout.backupFailure, errorMessage(error)).catch(() => {});
     }
   }

@@ -1,4 +1,4 @@
-/** Takes a directory for a new cluster, and removes it again. */
+/** Claims and removes cluster directories. */
 import { namesIfDirectory } from "../../../platform/files.ts";
 import { type Disk, DiskError, type Platform } from "../../../platform/mod.ts";
 import {
@@ -14,9 +14,9 @@ import { failedError, systemFailure } from "../../system/mod.ts";
 import { removeInUserNamespace } from "../../host/rootless/mod.ts";
 
 /**
- * Takes the directory for a new cluster. Whoever holds the result has made all that is in it, and may remove it again.
- * @param tidy removes what an interrupted command has left outside the directory
- * @throws CliError when the name is taken
+ * Claims an empty directory for a new cluster. The lock's holder owns all of its contents and may remove them.
+ * @param tidy removes an interrupted command's leftovers outside the directory
+ * @throws CliError if the name is taken
  */
 export async function claimDirectory(
   name: string,
@@ -50,7 +50,7 @@ export async function claimDirectory(
   }
 }
 
-/** From here on the directory holds no cluster. A rename needs no free space, so it works on a full disk. */
+/** Marks the directory as no longer a cluster. It uses a rename, which works on a full disk. */
 export async function markRemoved(name: string, disk: Disk): Promise<void> {
   const directory = dataDirectory(name);
   await disk.rename(`${directory}/${layout.spec}`, `${directory}/${layout.removedSpec}`).then(
@@ -61,14 +61,14 @@ export async function markRemoved(name: string, disk: Disk): Promise<void> {
   );
 }
 
-/** Idempotent. @throws when something is still mounted below it: that data is not the cluster's */
+/** Removes a cluster's directory. Idempotent. @throws if something is mounted below it, to protect that data */
 export async function removeDirectory(name: string, platform: Platform): Promise<void> {
   const directory = dataDirectory(name);
   await emptyDirectory(directory, platform);
-  // A power loss must not leave data without a marker. The directory may be gone already.
+  // Sync first, so that a power loss cannot leave data without a marker. The directory may already be gone.
   await platform.disk.syncDirectory(directory).catch(() => {});
   for (const marker of markers) await platform.disk.remove(`${directory}/${marker}`);
-  // Not recursive: a new cluster may have taken the name since the lock file went.
+  // Not recursive, because a new cluster may have claimed the name once the lock file was removed.
   await platform.disk.remove(directory).catch(() => {});
 }
 
@@ -78,10 +78,10 @@ async function emptyDirectory(directory: string, platform: Platform): Promise<vo
   }
 }
 
-/** Removes what may hold files of containers. Idempotent. @throws when something is mounted below it */
+/** Removes a tree that may contain containers' files. Idempotent. @throws if something is mounted below it */
 export async function removeTree(path: string, { disk }: Platform): Promise<void> {
   await disk.remove(path, { recursive: true }).catch(async (error) => {
-    // Files of rootless containers may belong to ids that only the user's namespaces have.
+    // Rootless containers' files may be owned by subordinate IDs, which need a user namespace.
     const isDenied = error instanceof DiskError && error.kind === "permission";
     if (!isDenied || !await removeInUserNamespace(path)) throw error;
   });

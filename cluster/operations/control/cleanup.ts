@@ -19,12 +19,10 @@ import { withoutLinks } from "./displaced.ts";
 const endGraceMs = 6_000;
 
 /**
- * Ends the containers of a cluster whose kubelets have ended: they outlive those on purpose, and must not outlive the
- * cluster. Whatever waits for a container, holds a sandbox or is a container of the process runtime carries the cluster's
- * data directory in its environment; a container of an image has an environment of its own, and is the child of one that
- * does. Idempotent.
- * @param options.graceMs how long programs may take after they were asked to end; 0: nobody asks them
- * @param startedIn the directories in which the cluster was started, if it may have been moved since
+ * Stops the containers of a cluster whose kubelets have exited. Shims, sandboxes and process-runtime containers are
+ * found by the cluster's data directory in their environment, and image containers as their children. Idempotent.
+ * @param options.graceMs the time between SIGTERM and SIGKILL, or 0 to kill immediately
+ * @param startedIn the cluster's original directories, if it may have been moved
  */
 export async function sweepContainers(
   name: string,
@@ -45,17 +43,17 @@ export async function sweepContainers(
   await endProcesses(found, endGraceMs);
 }
 
-/** Every process's parent, and the processes that carry the cluster's mark (see {@linkcode sweepContainers}). */
+/** Returns each process's parent, and the processes with the cluster's mark (see {@linkcode sweepContainers}). */
 export function readProcessTable(
   name: string,
   startedIn: readonly string[] = [],
 ): { parents: Map<number, number>; marked: Set<number> } {
-  // A kubelet names the directory without symbolic links.
+  // Kubelets record the directory with symlinks resolved.
   const directories = [dataDirectory(name), withoutLinks(dataDirectory(name)), ...startedIn];
   return readMarkedProcesses(directories.map((each) => `SAUROPOD_CONTAINER_OF=${each}\0`));
 }
 
-/** Every process's parent, and the processes that have one of these texts in their environment. */
+/** Returns each process's parent, and the processes whose environment contains one of `marks`. */
 export function readMarkedProcesses(marks: readonly string[]): ReturnType<typeof readProcessTable> {
   const parents = new Map<number, number>();
   const marked = new Set<number>();
@@ -65,15 +63,15 @@ export function readMarkedProcesses(marks: readonly string[]): ReturnType<typeof
       const environment = Deno.readTextFileSync(`/proc/${pid}/environ`);
       if (marks.some((mark) => environment.includes(mark))) marked.add(pid);
     } catch {
-      continue; // Gone, or another user's: of a container that has stepped down from root, say, whose parent is ours.
+      continue; // It has exited or is another user's, such as a non-root container, which is found through its parent.
     }
   }
   return { parents, marked };
 }
 
 /**
- * Limits and mounts that containers had on the machine. Idempotent.
- * @param startedIn the directories in which the cluster was started, if it may have been moved since
+ * Removes the containers' CRI pods, cgroups and mounts. Idempotent.
+ * @param startedIn the cluster's original directories, if it may have been moved
  */
 export async function removeRuntimeState(
   spec: ClusterSpec,
@@ -83,7 +81,7 @@ export async function removeRuntimeState(
   if (runtimeOf(spec).usesCriSocket) {
     const { removeCriPods } = await import("../../../kubelet/runtime/mod.ts");
     await removeCriPods(criOf(spec), platform).catch((error) => {
-      // It may have ended before the cluster, and its pods with it.
+      // The runtime may have stopped already, along with its pods.
       platform.log.warn("pods may be left in the container runtime", { error: String(error) });
     });
   }
@@ -104,7 +102,7 @@ export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform)
     const directory = `${own}/data/kubelet-${node}`;
     await removeLimitsAndMounts(spec, { node, directory }, platform);
     const network = await workerNetworkOf(spec, workerOf(spec, number), `${directory}/network`, platform);
-    // The way out of all other pods may lead over its bridge.
+    // Keep the relay's bridge, because all other pods may use it for egress.
     if (network?.nodeAddress !== relayOf(spec)?.address) await network?.tearDown();
     const identity = `${own}/${layout.pki}/${node}`;
     for (const path of [directory, `${own}/data/proxy-${node}`, `${identity}.key`, `${identity}.crt`]) {
@@ -113,26 +111,26 @@ export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform)
   }
 }
 
-/** @param of the whole cluster, or one node */
+/** Removes the cgroups and mounts of the whole cluster, or of one node if `of.node` is set. */
 async function removeLimitsAndMounts(
   spec: ClusterSpec,
   of: { readonly directory: string; readonly node?: string },
   platform: Platform,
 ): Promise<void> {
-  // Storage drivers mount in any runtime, and removing the directory would go into their volumes.
+  // CSI drivers mount volumes in any runtime, and deleting the directory would recurse into them.
   const mounts = await Deno.readTextFile("/proc/self/mountinfo").catch(() => "");
   const { managesContainers } = runtimeOf(spec);
   if (!managesContainers && !/\/data\/kubelet-[^/ ]+\/csi\//.test(mounts)) return;
-  // Loaded when needed: most clusters have no such containers.
+  // Imported lazily, because most clusters have no such containers.
   const { createLauncher, openCgroups, podCgroup } = await import("../../../containers/mod.ts");
   const directory = `${dataDirectory(spec.name)}/run/sweep`;
   const launcher = createLauncher(platform, { directory, processor: Deno.build.arch });
-  // One node's cgroups are removed by the supervisor, which finds them from its own.
+  // The supervisor removes a single node's cgroups, locating them relative to its own cgroup.
   if (managesContainers && (of.node !== undefined || !await removeClusterCgroup(spec, platform))) {
     const cgroups = await openCgroups({ ...platform, signal: (pids, signal) => launcher.signal(pids, signal) });
     await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec), ...of }));
   }
-  // The kernel names mounts by paths without links.
+  // The kernel reports mount paths with symlinks resolved.
   const real = await Deno.realPath(of.directory).catch(() => of.directory);
   await launcher.unmount(...await launcher.below(real));
 }

@@ -16,21 +16,21 @@ export interface ClusterControl {
   readSpec(): Promise<ClusterSpec>;
   /** @returns what was written */
   changeSpec(change: (spec: ClusterSpec) => ClusterSpec): Promise<ClusterSpec>;
-  /** Issues the certificates that a cluster with this spec would lack. */
+  /** Issues any certificates that this spec needs and that are missing. */
   issueCertificates(spec: ClusterSpec): Promise<void>;
   /** The processes that the supervisor runs for a spec. */
   processesOf(spec: ClusterSpec): readonly Instance[];
-  /** This and the next two throw a CliError when no supervisor answers. */
+  /** `status`, `reload` and `replace` throw a CliError if no supervisor responds. */
   status(): Promise<Pick<ControlResponse & { op: "status" }, "components" | "versions" | "rosterFormat">>;
-  /** Brings what runs to what the spec says now. */
+  /** Starts and stops components to match the current spec. */
   reload(): Promise<void>;
-  /** Gives a component a new process, which may not be ready yet. */
+  /** Restarts a component, without waiting for it to be ready. */
   replace(component: string): Promise<void>;
-  /** Runs `work` where the members' socket addresses, which are relative, can be dialled. */
+  /** Runs `work` in the cluster's directory, so that the members' relative socket paths resolve. */
   inDirectory<T>(work: () => Promise<T>): Promise<T>;
 }
 
-/** @throws CliError when they are not ready in time */
+/** Waits for the named components to become ready. @throws CliError on timeout */
 export async function componentsReady(
   control: ClusterControl,
   wanted: readonly string[],
@@ -48,18 +48,18 @@ export async function componentsReady(
   });
 }
 
-/** Gives a component a new process, and resolves when that is ready. @throws CliError */
+/** Restarts a component and waits until it is ready. @throws CliError */
 export async function replaceComponent(control: ClusterControl, component: string, waitMs: number): Promise<void> {
   await control.replace(component);
   await componentsReady(control, [component], waitMs);
 }
 
-/** Notes which components a change of the spec is about to make stale, so that {@linkcode applySpec} can be repeated. */
+/** Records the components that a spec change will need to restart, so that {@linkcode applySpec} can be retried. */
 export async function markStale(control: ClusterControl, components: readonly string[]): Promise<void> {
   await writeRecord(control, layout.staleComponents, components);
 }
 
-/** Brings the running processes to the spec, if {@linkcode markStale} has announced a change. @throws CliError */
+/** Restarts the components recorded by {@linkcode markStale}, if any, and reloads the supervisor. @throws CliError */
 export async function applySpec(control: ClusterControl, waitMs: number): Promise<void> {
   const stale = await readRecord<string[]>(control, layout.staleComponents);
   if (stale === null) return;
@@ -68,7 +68,7 @@ export async function applySpec(control: ClusterControl, waitMs: number): Promis
   await control.platform.disk.remove(`${control.directory}/${layout.staleComponents}`);
 }
 
-/** Records in a JSON file how far a change has come, so that an interrupted one can be finished. */
+/** Saves a change's progress in a JSON file, so that it can be resumed after an interruption. */
 export async function writeRecord(
   { platform, directory }: ClusterControl,
   file: string,

@@ -1,6 +1,6 @@
 /**
- * Every process of a cluster carries a description of the cluster in its environment. The pid files go when the cluster's
- * directory is deleted or moved, and the mark is then the only way to find what the cluster has on the machine.
+ * Every process of a cluster carries a description of it, the mark, in its environment. If the cluster's directory is
+ * deleted or moved, the pid files are lost and the mark is the only way to find its resources.
  */
 import { omitUndefined } from "../../../base/objects.ts";
 import type { ProcessId } from "../../../platform/mod.ts";
@@ -11,11 +11,11 @@ import type { ClusterSpec } from "../../model/mod.ts";
 const variable = "SAUROPOD_CLUSTER";
 
 export interface ClusterMark {
-  /** The directory in which the cluster was started, as the command named it. */
+  /** The directory in which the cluster was started, with symlinks unresolved. */
   readonly namedDirectory: string;
-  /** The same directory without symbolic links, as containers' marks and mounts name it. */
+  /** The same directory with symlinks resolved, as it appears in containers' marks and mounts. */
   readonly directory: string;
-  /** The network namespace of the command that started the cluster. Root's cluster has its links there. */
+  /** The network namespace of the command that started the cluster, which holds a root cluster's interfaces. */
   readonly network: string;
   /** Only the fields that the clean-up needs, and no secrets. */
   readonly spec: ClusterSpec;
@@ -40,7 +40,7 @@ export async function markEnvironment(full: ClusterSpec): Promise<Record<string,
     spec: { ...required, ...omitUndefined({ podCidr, serviceCidr, enclosed, criAddress, cni, kindName }) },
     ca: await readTextIfPresent(`${namedDirectory}/${layout.pki}/ca.crt`) ?? "",
   };
-  // Components work in the cluster's directory, where a relative SAUROPOD_HOME would mean another place.
+  // Pass an absolute SAUROPOD_HOME, because components run in the cluster's directory.
   return { [variable]: JSON.stringify(mark), SAUROPOD_HOME: homeDirectory() };
 }
 
@@ -51,8 +51,8 @@ export function ownMark(): Record<string, string> {
 }
 
 /**
- * The clusters that have a process on this machine, in any home. Anyone can put a mark into an environment, and a container
- * may have a home of the same path, so only this user's processes in this PID and network namespace count.
+ * Returns the clusters of any home that have running processes. A mark can be forged, and a container may use the same
+ * home path, so only this user's processes in this PID and network namespace count.
  */
 export function markedClusters(): MarkedCluster[] {
   const [pids, network] = [linkOf("self/ns/pid"), linkOf("self/ns/net")];

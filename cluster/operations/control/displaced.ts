@@ -1,4 +1,4 @@
-/** Clusters that still run although their directory was deleted or moved. Nothing here acts without a user's command. */
+/** Detects clusters that are still running although their directory was deleted or moved. It never acts on its own. */
 import { basename, dirname, join } from "node:path";
 import { shellWord } from "../../../base/shell.ts";
 import { entriesOf, fieldsOf, notReadyError, tryRead, writeTextAtomic } from "../../system/mod.ts";
@@ -8,14 +8,14 @@ import { type MarkedCluster, markedClusters, workingDirectories } from "./cluste
 export interface Displacement {
   readonly name: string;
   readonly cause: string;
-  /** The command that cures it. */
+  /** The command that fixes it. */
   readonly cure: string;
 }
 
 export interface RunningClusters {
   /** The clusters that were started in the directory, or whose directory was moved there. */
   readonly own: readonly MarkedCluster[];
-  /** If the directory is a copy, the directory of the original, which runs. The copy's pid files name its processes. */
+  /** If the directory is a copy of a running cluster, the original's directory. The pid files refer to the original. */
   readonly original: string | null;
 }
 
@@ -34,7 +34,7 @@ export function runningClustersOf(name: string, marked = markedClusters()): Runn
   return { own, original };
 }
 
-/** Why the cluster of this name cannot go on as it runs, or null if its directory is where it was started. */
+/** Describes how the cluster's directory was moved, copied or deleted, or returns null if it is in place. */
 export function displacementOf(name: string, marked = markedClusters()): Displacement | null {
   const directory = dataDirectory(name);
   const { own, original } = runningClustersOf(name, marked);
@@ -55,27 +55,27 @@ export function displacementOf(name: string, marked = markedClusters()): Displac
   return { name, cause, cure: movedTo === directory ? start : `${inHomeOf(movedTo)} ${start}` };
 }
 
-/** Where the cluster's directory is now, if it has stayed on its file system. */
+/** Returns the cluster's current directory, if it was moved only within its filesystem. */
 export function currentDirectoryOf(cluster: MarkedCluster): string | undefined {
   return workingDirectories(cluster).find((path) => isIn(cluster, path));
 }
 
-/** Every such cluster of this home, sorted by name. */
+/** Returns all displaced clusters of this home, sorted by name. */
 export function displacements(): Displacement[] {
   const marked = markedClusters();
   const names = [...new Set(marked.map(({ spec }) => spec.name))].sort();
   return names.flatMap((name) => displacementOf(name, marked) ?? []);
 }
 
-/** @throws CliError that names the cause and the cure */
+/** @throws CliError with the cause and the fix if the cluster's directory is displaced */
 export function requireInPlace(name: string): void {
   const found = displacementOf(name);
   if (found !== null) throw notReadyError(found.cause, { hint: found.cure });
 }
 
 /**
- * Makes the remains of a deleted directory a cluster again, from the mark. `down` then removes it like any other, and a second
- * `down` finishes one that was killed. A directory with anybody else's files is left as it is.
+ * Recreates a deleted directory's spec and CA from the mark, so that `down` can remove it like any other cluster and
+ * can be retried. A directory with unrelated files is left unchanged.
  */
 export async function restoreFromMark({ spec, ca }: MarkedCluster): Promise<void> {
   const directory = dataDirectory(spec.name);
@@ -98,7 +98,7 @@ export async function holdsOnlyRemains(directory: string): Promise<boolean> {
   return (await entriesOf(directory) ?? []).every((entry) => remains.includes(entry) || entry === layout.specLock);
 }
 
-/** Whether `directory` is the one that the cluster was started in, under any of its names. */
+/** Returns whether `directory` is, by any path, the one that the cluster was started in. */
 export function wasStartedIn(cluster: MarkedCluster, directory: string): boolean {
   if (cluster.directory === withoutLinks(directory)) return true;
   try {
@@ -109,7 +109,7 @@ export function wasStartedIn(cluster: MarkedCluster, directory: string): boolean
   }
 }
 
-/** Whether the cluster was started through a link of this name, or was moved to this directory before that was deleted. */
+/** Returns whether the cluster was started through a symlink at this path, or was moved here and then deleted. */
 function wasLastIn(cluster: MarkedCluster, directory: string): boolean {
   if (cluster.namedDirectory === directory) return true;
   return cluster.spec.name === basename(directory) &&

@@ -1,4 +1,4 @@
-/** This module has the warnings about the machine that `up` and `start` print. */
+/** The warnings about the host that `up` and `start` print. */
 import type { Platform } from "../../../platform/mod.ts";
 import { chooseRuntime, endsAtLogout, readClusterCgroup } from "../../host/runtime/mod.ts";
 import { controllersOf, failedError, judgeDelegated, tryCgroup } from "../../system/mod.ts";
@@ -29,7 +29,7 @@ export async function hostWarnings(
     .filter((line) => line !== null);
 }
 
-/** A reboot may have undone what let the cluster run. @throws CliError with the cause and the cure */
+/** Rechecks container support, which a reboot may have changed. @throws CliError with the cause and the fix */
 export async function requireContainers({ name, runtime }: ClusterSpec): Promise<void> {
   if (!runtimeOf({ runtime }).managesContainers) return;
   const { obstacles } = await chooseRuntime(runtime);
@@ -39,7 +39,7 @@ export async function requireContainers({ name, runtime }: ClusterSpec): Promise
   });
 }
 
-/** The last lines of `up` and `start` for a cluster that runs no images. */
+/** Returns the closing notice of `up` and `start` for a cluster that can run only built-in images. */
 export function fallbackNotice({ runtime, workers, containerObstacle }: ClusterSpec): string[] {
   if (runtimeOf({ runtime }).images !== "built-in" || workers === 0) return [];
   if (containerObstacle === undefined) return ["Runtime process: only the built-in images run"];

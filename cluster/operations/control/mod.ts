@@ -1,4 +1,4 @@
-/** Finding, asking, starting and stopping a cluster's processes, and removing what they leave. */
+/** Finds, queries, starts and stops a cluster's processes, and cleans up after them. */
 export { backupDirectory, backupProblem, scheduledBackups } from "./backup_schedule.ts";
 export { claimDirectory, removeTree } from "./claim.ts";
 export { readProcessTable } from "./cleanup.ts";

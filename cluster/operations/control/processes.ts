@@ -62,23 +62,23 @@ import { currentDirectoryOf, holdsOnlyRemains, runningClustersOf, wasStartedIn }
 import { clusterNetworkOf, disconnectPods, releaseSlice } from "../../host/network/mod.ts";
 import type { ClusterControl } from "./cluster_control.ts";
 
-/** Starting, watching and ending a cluster's processes from outside: what the CLI and the SDK share. */
+/** Starts, queries and stops a cluster's processes from outside. The CLI and the SDK share this. */
 
 const stopGraceMs = 6_000;
-/** A supervisor that has died is noticed at once, so this only bounds one that is slow. */
+/** A dead supervisor is detected immediately, so this timeout applies only to a slow one. */
 const supervisorStartMs = 60_000;
 const responseMs = 10_000;
-/** The supervisor ends the wait sooner, unless the cluster took longer than this to start. */
+/** An upper bound on waiting for standbys. The supervisor's own deadline is normally shorter. */
 const standbysMs = 120_000;
-/** For requests that end processes, each of which may use up its grace period. */
+/** The timeout for requests that stop processes, each of which may use its whole grace period. */
 const slowResponseMs = 60_000;
-/** For each clean-up step that depends on another program or on the kernel. */
+/** The timeout for each cleanup step that depends on another program or the kernel. */
 const cleanUpMs = 30_000;
 const markedRounds = 5;
 
 export type SupervisorStatus = ControlResponse & { op: "status" };
 
-/** Asks the cluster's supervisor. Null: none runs. @throws DeadlineError when it runs and does not respond */
+/** Sends a request to the supervisor. Returns null if none is running. @throws DeadlineError if it does not respond */
 async function ask(name: string, request: ControlRequest, platform: Platform): Promise<ControlResponse | null> {
   const ms = stretched(request.op === "status" || request.op === "faults" ? responseMs : slowResponseMs);
   const expiry = new AbortController();
@@ -95,20 +95,20 @@ async function ask(name: string, request: ControlRequest, platform: Platform): P
 }
 
 /**
- * How every component stands; null when no supervisor runs.
- * @param options.whileReady waits a little for another number of components to be ready
- * @throws DeadlineError when it runs and does not respond
+ * Returns the components' statuses, or null if no supervisor is running.
+ * @param options.whileReady long-polls briefly until the ready count differs from this
+ * @throws DeadlineError if the supervisor does not respond
  */
 export async function askStatus(
   name: string,
   platform: Platform,
   options: { readonly whileReady?: number } = {},
 ): Promise<SupervisorStatus | null> {
-  const answer = await ask(name, { op: "status", ...options }, platform);
-  return answer?.op === "status" ? answer : null;
+  const response = await ask(name, { op: "status", ...options }, platform);
+  return response?.op === "status" ? response : null;
 }
 
-/** {@linkcode askStatus}, once the standbys that `up` has not waited for are ready. One that is slow is reported as it is. */
+/** Like {@linkcode askStatus}, but first waits a limited time for the standbys that `up` deferred. */
 export async function askSettledStatus(name: string, platform: Platform): Promise<SupervisorStatus | null> {
   let status: SupervisorStatus | null = null;
   await poll(platform, { timeoutMs: standbysMs, intervalMs: 50 }, async () => {
@@ -119,16 +119,16 @@ export async function askSettledStatus(name: string, platform: Platform): Promis
 }
 
 /**
- * Changes what is broken on purpose (null: only asks); resolves when the components know of it.
- * @throws CliError when no supervisor answers
+ * Changes the injected faults, or only reads them if `change` is null, and waits for acknowledgement.
+ * @throws CliError if no supervisor responds
  */
 export async function askFaults(name: string, change: FaultChange | null, platform: Platform): Promise<PublishResult> {
-  const answer = await ask(name, { op: "faults", change }, platform);
-  if (answer?.op === "faults") return answer;
-  throw refusal(name, answer);
+  const response = await ask(name, { op: "faults", change }, platform);
+  if (response?.op === "faults") return response;
+  throw refusal(name, response);
 }
 
-/** How every component stands. @throws CliError when no supervisor answers */
+/** Returns the components' statuses. @throws CliError if no supervisor responds */
 export async function requireRunning(name: string, platform: Platform): Promise<SupervisorStatus> {
   const status = await askSettledStatus(name, platform);
   if (status === null) throw refusal(name, null);
@@ -138,8 +138,8 @@ export async function requireRunning(name: string, platform: Platform): Promise<
 export function liveControl(name: string, platform = toolPlatform()): ClusterControl {
   const directory = dataDirectory(name);
   async function order(request: ControlRequest): Promise<void> {
-    const answer = await ask(name, request, platform);
-    if (answer?.op !== "done") throw refusal(name, answer);
+    const response = await ask(name, request, platform);
+    if (response?.op !== "done") throw refusal(name, response);
   }
   return {
     platform,
@@ -155,14 +155,14 @@ export function liveControl(name: string, platform = toolPlatform()): ClusterCon
   };
 }
 
-function refusal(name: string, answer: ControlResponse | null): CliError {
-  if (answer?.op === "refused") return notReadyError(answer.reason);
+function refusal(name: string, response: ControlResponse | null): CliError {
+  if (response?.op === "refused") return notReadyError(response.reason);
   return notReadyError(`Cluster "${name}" does not run`, { hint: `deno task cluster start --name ${name}` });
 }
 
 /**
- * Starts the detached supervisor, in namespaces of its own where that is the cluster's way, and waits until it answers.
- * @param options.beside a process of the cluster that runs already, and has those namespaces
+ * Starts the detached supervisor, in new namespaces if the cluster is rootless, and waits until it responds.
+ * @param options.beside a running process of the cluster whose namespaces to join instead
  */
 export async function launchSupervisor(
   spec: ClusterSpec,
@@ -191,12 +191,12 @@ export async function launchSupervisor(
   }, platform);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
   if (!isRootless(spec) || supervisor === null) return;
-  // pasta and slirp4netns find the namespaces by the supervisor's pid, so a new supervisor needs a new one.
+  // pasta and slirp4netns attach by the supervisor's PID, so they must restart along with it.
   await endRecorded(name, [layout.userNetworkingPid]);
   await startUserNetworking(name, supervisor.pid, await markEnvironment(spec));
 }
 
-/** Ends the processes that these files of the cluster name. */
+/** Stops the processes recorded in the given pid files. */
 export async function endRecorded(name: string, files: readonly string[]): Promise<void> {
   const found = await Promise.all(files.map((file) => runningProcess(`${dataDirectory(name)}/${file}`)));
   await endProcesses(found.filter((each) => each !== null), stretched(stopGraceMs));
@@ -227,7 +227,7 @@ interface Launch {
   readonly isThere: () => Promise<boolean>;
 }
 
-/** Starts a process that outlives this one. @return what was started: the process itself, or who keeps it running */
+/** Starts a detached process. @return its ID, or that of the respawn shell that wraps it */
 async function launch(
   { spec, what, flags = [], wrap, isThere }: Launch,
   platform: Platform,
@@ -251,24 +251,24 @@ async function launch(
 }
 
 /**
- * Ends every process of the cluster, also those that a killed supervisor left behind, and those whose directory was
- * deleted or moved. Idempotent.
- * @param containerGraceMs how long programs in containers may take to end in good order
+ * Stops all of the cluster's processes, even if its supervisor was killed or its directory was deleted or moved.
+ * Idempotent.
+ * @param containerGraceMs the containers' grace period before SIGKILL
  */
 export async function stopProcesses(name: string, platform: Platform, containerGraceMs = 0): Promise<void> {
   const directory = dataDirectory(name);
   const { own, original } = runningClustersOf(name);
-  // The pid files, cgroups and addresses that a copy names are the original's.
+  // In a copied directory, the pid files, cgroups and addresses belong to the original cluster.
   if (original !== null) return;
   if (own.length === 0 && !await Deno.stat(directory).then((info) => info.isDirectory, () => false)) return;
   const movedTo = own.flatMap((each) => currentDirectoryOf(each) ?? []);
-  // The status tells sooner than the shutdown whether the supervisor responds at all.
+  // Ask for the status first, because its shorter timeout detects a hung supervisor sooner.
   const answered = await askStatus(name, platform)
     .then((status) => status && ask(name, { op: "shutdown" }, platform))
     .catch(() => null);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
   if (supervisor !== null) {
-    // After an answer it ends by itself; SIGKILL only for one that hangs or that never heard the request.
+    // If it responded, it exits by itself. Signals are needed only if it hangs or missed the request.
     if (answered !== null) await allGone([supervisor], stretched(stopGraceMs));
     await endProcesses([supervisor], stretched(stopGraceMs));
   }
@@ -289,8 +289,8 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   }
   await cleanUp("the pod network", (await networkOf(spec, platform))?.tearDown(), platform);
   for (const each of own) {
-    // The components have created parts of their directory again, at the path from which it was moved.
-    // Volumes there may hold what pods have written since.
+    // The components may have recreated parts of the directory at its old path. Keep it if it has volumes, which may
+    // hold data written since the move.
     const isDisposable = await holdsOnlyRemains(each.directory) && !exists(`${each.directory}/${layout.volumes}`);
     if (!wasStartedIn(each, directory) && isDisposable) await removeTree(each.directory, platform);
   }
@@ -302,9 +302,12 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   await removeProgram(name);
 }
 
-/** Ends the processes that no pid file names. Containers are left to the sweep, which gives them their grace period. */
+/**
+ * Stops the processes that have no pid file. Containers are left to `sweepContainers`, which honours their grace
+ * period.
+ */
 async function endMarkedProcesses(name: string): Promise<void> {
-  // A supervisor or a shell may start a process just before it ends itself.
+  // Repeat, because a supervisor or shell may spawn a process just before it exits.
   for (let round = 0; round < markedRounds; round++) {
     const { own } = runningClustersOf(name);
     if (own.length === 0) return;
@@ -315,7 +318,7 @@ async function endMarkedProcesses(name: string): Promise<void> {
   }
 }
 
-/** A step that hangs is reported, and does not keep `stop` and `down` from finishing. */
+/** Runs a cleanup step with a timeout, so that a hang is logged and does not block `stop` or `down`. */
 async function cleanUp(what: string, step: Promise<void> | undefined, { log }: Platform): Promise<void> {
   await withDeadline(`the removal of ${what}`, cleanUpMs, Promise.resolve(step)).catch((error) => {
     if (!(error instanceof DeadlineError)) throw error;
@@ -335,21 +338,21 @@ async function removeSockets(directory: string): Promise<void> {
   }
 }
 
-/** Null where all is on the loopback or went with the cluster's namespaces, and for a cluster that was not made to its end. */
+/** Returns the host's pod network, or null for a loopback-only, rootless or incompletely created cluster. */
 async function networkOf(spec: ClusterSpec | null, platform: Platform): Promise<ClusterNetwork | null> {
   return spec === null || isRootless(spec)
     ? null
     : await clusterNetworkOf(spec, `${dataDirectory(spec.name)}/${layout.network}`, platform);
 }
 
-/** The routes that keep packets for a stopped cluster's addresses on this machine. Idempotent. */
+/** Removes the unreachable routes that keep a stopped cluster's traffic from leaving this machine. Idempotent. */
 export async function removeRoutes(name: string, platform: Platform): Promise<void> {
   if (runningClustersOf(name).original !== null) return;
   const spec = await readSpec(name).catch(() => null);
   await cleanUp("the route to pods", (await networkOf(spec, platform))?.removeUnreachableRoutes(), platform);
 }
 
-/** Removes everything the cluster has on disk and frees its addresses. Its processes have ended. Idempotent. */
+/** Removes the cluster's files and frees its addresses. Its processes must have exited. Idempotent. */
 export async function removeData(name: string, platform: Platform): Promise<void> {
   await removeRoutes(name, platform);
   await markRemoved(name, platform.disk);
@@ -357,7 +360,7 @@ export async function removeData(name: string, platform: Platform): Promise<void
   await removeDirectory(name, platform);
 }
 
-/** The last lines of the logs of components that keep dying, for an error message. */
+/** Returns the log tails of the components that are not ready, for an error message. */
 export async function failureDetails(spec: ClusterSpec, components: readonly ComponentStatus[]): Promise<string[]> {
   const lines: string[] = [];
   const known = new Set(processesOf(spec).map((plan) => plan.name));

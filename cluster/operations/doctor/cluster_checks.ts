@@ -1,25 +1,25 @@
 import type { HostProblem } from "./host_problems.ts";
 import { type Check, type Finding, limited, missing, ok } from "./finding.ts";
 
-/** How one cluster of this user stands. */
+/** The observed state of one of this user's clusters. */
 export interface ClusterFacts {
   readonly name: string;
-  /** `broken`: its spec is not there, or cannot be read. `orphaned`: its processes run, and nobody restarts them. */
+  /** `broken`: its spec is missing or unreadable. `orphaned`: its processes run without a supervisor. */
   readonly state: "broken" | "stopped" | "orphaned" | "unresponsive" | "running";
-  /** Components of a running one. */
+  /** The components of a running cluster that are not ready. */
   readonly notReady: readonly string[];
   /**
    * A description of the firewall rule that blocks traffic between its pods, with the remedy; null if there is none.
    */
   readonly firewall: string | null;
-  /** The certificate that ends first. */
+  /** The certificate that expires first. */
   readonly certificate: { readonly file: string; readonly endsAt: number } | null;
   readonly problems?: readonly HostProblem[];
   readonly now: number;
 }
 
 const dayMs = 86_400_000;
-/** A cluster renews its own when a third of their year is left. */
+/** A cluster renews its certificates with a third of a year left, so fewer days than this indicate a problem. */
 const renewedBeforeDays = 100;
 
 export const clusterChecks: readonly Check<ClusterFacts>[] = [
@@ -59,7 +59,7 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
     name: "certificates",
     judge({ name, state, certificate, now, problems = [] }) {
       if (problems.some(({ check }) => check === "certificates")) return findingsOf(problems, "certificates");
-      if (certificate === null || state !== "running") return []; // A start renews them.
+      if (certificate === null || state !== "running") return []; // Starting the cluster renews them.
       const days = Math.floor((certificate.endsAt - now) / dayMs);
       if (days >= renewedBeforeDays) return ok(`valid for ${days} days, and renewed in time`);
       const says = `${certificate.file} ${days < 0 ? "has ended" : `ends in ${days} days`}`;

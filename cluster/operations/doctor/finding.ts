@@ -1,13 +1,13 @@
 /** The result of one check of the machine or its clusters. */
 export type Finding =
   | { readonly state: "ok"; readonly says: string }
-  /** `limited`: it works, and this would make it better. `missing`: what was asked for does not work. */
+  /** `limited`: it works, but could be improved. `missing`: the requested feature does not work. */
   | { readonly state: "limited" | "missing"; readonly says: string; readonly way: string };
 
-/** One line of `cluster doctor`. Another is another entry of a list. */
+/** One check of `cluster doctor`. To add a check, add an entry to one of the check lists. */
 export interface Check<Facts> {
   readonly name: string;
-  /** Pure. Nothing: this is none of the machine's business. */
+  /** A pure function. It returns no findings if the check does not apply. */
   readonly judge: (facts: Facts) => readonly Finding[];
 }
 

@@ -1,7 +1,4 @@
-/**
- * This module plans the changes of `doctor --fix` that make a user's rootless clusters work, also after a reboot. It
- * writes nothing.
- */
+/** Plans the `doctor --fix` changes that make rootless clusters work, including after a reboot. It writes nothing. */
 import { shellWord } from "../../../base/shell.ts";
 import { freeRange, parseRanges, usualCount } from "../../host/rootless/mod.ts";
 import type { Account } from "../../system/mod.ts";
@@ -10,23 +7,23 @@ import { installCommand, managerPrograms } from "./packages.ts";
 
 export interface Fix {
   readonly purpose: string;
-  /** Shell commands for root. They are shown as they are run. */
+  /** The shell commands to run as root. They are shown to the user verbatim. */
   readonly commands: readonly string[];
 }
 
 export interface FixMachine {
-  /** Null: there is no such file. */
+  /** Returns null if the file does not exist. */
   read(path: string): Promise<string | null>;
-  /** Names in a directory; none when it is missing. */
+  /** Lists a directory, or returns nothing if it is missing. */
   list(directory: string): Promise<string[]>;
   has(program: string): Promise<boolean>;
   readonly hasSystemd: boolean;
 }
 
-/** Among files of one name, the one in the last directory counts; see sysctl.d(5). */
+/** If files have the same name, the one in the last directory wins. See sysctl.d(5). */
 const sysctlDirectories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/etc/sysctl.d"];
 
-/** @param user null: only what is the same for all users */
+/** @param user null to plan only the system-wide fixes */
 export async function planFixes(machine: FixMachine, user: Pick<Account, "name" | "uid"> | null): Promise<Fix[]> {
   const fixes = await namespaceFixes(machine);
   return user === null ? fixes : [...fixes, ...await idFixes(machine, user), ...await lingerFixes(machine, user.name)];
@@ -43,7 +40,7 @@ async function namespaceFixes(machine: FixMachine): Promise<Fix[]> {
       purpose: "Allow user namespaces, for every user of this machine, now and after a reboot",
       commands: [
         "mkdir -p /etc/sysctl.d",
-        // Files are applied in the order of their names.
+        // The `zz-` prefix makes the file apply last.
         `echo '${name} = ${allows}' > /etc/sysctl.d/zz-sauropod-${name}.conf`,
         `echo ${allows} > ${sysctlPath(sysctl)}`,
       ],

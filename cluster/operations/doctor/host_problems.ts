@@ -1,6 +1,6 @@
 /**
- * This module finds changes of the host that affect a cluster: its clock, address, disk and backup directory. `status`
- * and `doctor` both report them.
+ * Detects host problems that affect a cluster: clock, address, disk and backup directory. `status` and `doctor` report
+ * them.
  */
 import { hasCondition } from "../../../api/conditions.ts";
 import type { Lease, Node } from "../../../api/gen/types.ts";
@@ -22,21 +22,21 @@ export interface HostProblem {
   readonly cure: string;
 }
 
-/** Kubelets notice a step within 10 s, and then need a moment to replace every token. */
+/** Kubelets detect a clock jump within 10 s, and then need a moment to reissue every token. */
 const stepSettlesMs = 20_000;
-/** More than a Ready node's Lease can be old. */
+/** This exceeds the maximum age of a Ready node's Lease. */
 const skewMs = 90_000;
-/** With less, the store may be unable to extend its log. */
+/** Below this much free space, the store may be unable to extend its log. */
 const diskFullBytes = 16 * 1024 * 1024;
 /** The kubelets' default threshold. */
 const diskPressureBytes = 1024 ** 3;
-/** With fewer, a component cannot replace its files, and a pod cannot start. */
+/** Below this many free inodes, components cannot replace files and pods cannot start. */
 const diskFullInodes = 16;
 /** The kubelets' default threshold, as a share of all inodes. */
 const diskPressureInodes = 0.01;
 const responseMs = 3_000;
 
-/** @param status null if the cluster does not run */
+/** @param status null if the cluster is not running */
 export async function hostProblems(
   spec: ClusterSpec,
   status: SupervisorStatus | null,
@@ -51,11 +51,11 @@ export async function hostProblems(
   else {
     found.push(stepProblem(status.clockStep), await certificateProblem(spec, platform));
     if (hasOtherMachines(spec) || spec.joined !== undefined) {
-      const isAtWork = status.components.every(({ ready }) => ready);
+      const allReady = status.components.every(({ ready }) => ready);
       const problems = await raceTimeout(
         platform.timers,
         responseMs,
-        skewProblems(spec, isAtWork, platform).catch(() => null),
+        skewProblems(spec, allReady, platform).catch(() => null),
         () => null,
       );
       found.push(...problems ?? [found.every((each) => each === null) ? await serverProblem(spec, platform) : null]);
@@ -132,8 +132,8 @@ async function certificateProblem(spec: ClusterSpec, { clock }: Platform): Promi
   };
 }
 
-/** @param isAtWork all components run, so a node whose Lease is old would not be Ready */
-async function skewProblems(spec: ClusterSpec, isAtWork: boolean, platform: Platform): Promise<HostProblem[]> {
+/** Detects clock skew between machines. @param allReady whether all components run, so an old Lease implies skew */
+async function skewProblems(spec: ClusterSpec, allReady: boolean, platform: Platform): Promise<HostProblem[]> {
   const client = adminClient(spec, platform);
   const skewOf = (whose: string, time: string | undefined): HostProblem[] => {
     const aheadMs = (parseTime(time ?? "") ?? NaN) - platform.clock.now();
@@ -149,12 +149,12 @@ async function skewProblems(spec: ClusterSpec, isAtWork: boolean, platform: Plat
     client.list<Node>(nodes),
     client.list<Lease>(leases, { namespace: "kube-node-lease" }),
   ]);
-  const ready = new Set(all.filter((node) => isAtWork && hasCondition(node, "Ready")).map((it) => it.metadata?.name));
+  const ready = new Set(all.filter((node) => allReady && hasCondition(node, "Ready")).map((it) => it.metadata?.name));
   return beats.filter(({ metadata }) => ready.has(metadata?.name) && !/^hollow-\d+$/.test(metadata?.name ?? ""))
     .flatMap(({ metadata, spec }) => skewOf(`node ${metadata?.name}`, spec?.renewTime));
 }
 
-/** The API does not respond. That is the host's doing if no other control-plane machine can be reached at all. */
+/** Explains an unresponsive API by the other control-plane machines that are unreachable, if there are any. */
 async function serverProblem(spec: ClusterSpec, { network, timers }: Platform): Promise<HostProblem | null> {
   const others = topologyOf(spec).machines.slice(0, -1);
   const isReached = await Promise.all(others.map(async ({ address, apiPort }) => {

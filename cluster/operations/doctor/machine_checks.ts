@@ -8,24 +8,24 @@ import { installCommand } from "./packages.ts";
 /** The input of {@linkcode machineChecks}. */
 export interface MachineFacts {
   readonly os: string;
-  /** `6.1.0-18-amd64` */
+  /** The kernel release, such as `6.1.0-18-amd64`. */
   readonly kernel: string;
   readonly isRoot: boolean;
   /** The runtime that `up` would choose. */
   readonly choice: RuntimeChoice;
-  /** Why containerd or CRI-O cannot be used, with the way out; null: one listens. */
+  /** Why containerd or CRI-O is unusable, with the fix, or null if one is listening. */
   readonly criProblem: { readonly says: string; readonly way: string } | null;
   /** One sentence, with the remedy, for each container limit that would not be enforced. */
   readonly limitProblems: readonly string[];
-  /** A rootless cluster would end when its user logs out. */
+  /** Whether a rootless cluster would stop when its user logs out. */
   readonly endsAtLogout: boolean;
-  /** Names of programs on the PATH, of those that somebody asks for here. */
+  /** The programs of interest to the checks that are on the PATH. */
   readonly programs: ReadonlySet<string>;
-  /** Why an ordinary user's containers have one user only, with the way out; null: they have many. */
+  /** Why rootless containers are limited to one user ID, with the fix, or null if they are not. */
   readonly idsProblem: string | null;
-  /** The limit of inotify instances for one user; null where there is none. */
+  /** The per-user limit on inotify instances, or null if there is none. */
   readonly inotifyInstances: number | null;
-  /** That one process may have, at most. */
+  /** The per-process limit on open files. */
   readonly openFiles: number | null;
   /** The disk that holds the clusters. */
   readonly disk: { readonly path: string; readonly freeBytes: number };
@@ -36,22 +36,22 @@ export interface MachineFacts {
   /** When this program's newest file was written. */
   readonly programWrittenAt: number;
   readonly env: Readonly<Record<string, string>>;
-  /** Ports at which some program listens for all addresses of this machine. */
+  /** The ports that some program has bound on all addresses. */
   readonly takenPorts: readonly number[];
-  /** Pids of clusters' processes whose directory has gone. */
+  /** The PIDs of cluster processes whose directory was deleted. */
   readonly strays: readonly number[];
-  /** `v1.35.1`; null: there is none. */
+  /** kubectl's version, such as `v1.35.1`, or null if it is not installed. */
   readonly kubectl: string | null;
 }
 
 const gigabyte = 1e9;
 /** Images, logs and the stores' files soon take this much space. */
 const diskWanted = 2 * gigabyte;
-/** Three of each component and three workers, with some pods. */
+/** Enough for three control planes, three workers and some pods. */
 const memoryWanted = 2.5 * gigabyte;
 /** The balancer takes 4,096 clients, and has two sockets for each. */
 const openFilesWanted = 10_000;
-/** Each pod that watches its files takes one; distributions give 128 to a user, and all pods are one user's. */
+/** Each pod that watches files needs one. Distributions allow 128 per user, and all pods count as one user. */
 const inotifyWanted = 512;
 const proxyVariables = ["HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"];
 const podRange = "10.0.0.0/8";

@@ -1,13 +1,13 @@
-/** How a machine is given a program: by the package manager that it has. */
+/** A package manager, used to suggest install commands. */
 
 interface Manager {
   readonly program: string;
   readonly install: string;
-  /** The package of newuidmap. */
+  /** The package that provides newuidmap. */
   readonly uidmap: string;
 }
 
-/** In the order in which they are looked for. */
+/** The supported package managers, in detection order. */
 const managers: readonly Manager[] = [
   { program: "apt-get", install: "apt-get install -y", uidmap: "uidmap" },
   { program: "dnf", install: "dnf install -y", uidmap: "shadow-utils" },
@@ -21,7 +21,7 @@ const packages: Readonly<Record<string, string>> = { pasta: "passt" };
 
 export const managerPrograms: readonly string[] = managers.map(({ program }) => program);
 
-/** The command that brings `program`. @param found programs of this machine */
+/** Returns the command that installs `program`. @param found the programs present on this machine */
 export function installCommand(
   program: string,
   { found, isRoot }: { readonly found: ReadonlySet<string>; readonly isRoot: boolean },

@@ -8,7 +8,7 @@ import { type ClusterSpec, hasPodNetwork, isRootless } from "../../model/mod.ts"
 import type { ClusterFacts } from "./cluster_checks.ts";
 import { hostProblems } from "./host_problems.ts";
 
-/** Every cluster of this user, also a half-made one. */
+/** Reads the facts about all of this user's clusters, including incomplete ones. */
 export async function readClusters(platform: Platform): Promise<ClusterFacts[]> {
   return await Promise.all((await clusterDirectories(platform.disk)).map((name) => readCluster(name, platform)));
 }
@@ -34,19 +34,19 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
     state: "running",
     notReady: status.components.filter((each) => !each.ready).map((each) => each.name),
     firewall: await findFirewall(spec, platform),
-    certificate: await firstToEnd(`${dataDirectory(name)}/${layout.pki}`),
+    certificate: await firstToExpire(`${dataDirectory(name)}/${layout.pki}`),
   };
 }
 
-/** In a network of an ordinary user's own there is no other firewall. */
+/** Rootless clusters are skipped, because their network namespace has no other firewall. */
 async function findFirewall(spec: ClusterSpec, platform: Platform): Promise<string | null> {
   if (!hasPodNetwork(spec) || isRootless(spec) || Deno.uid() !== 0) return null;
   const directory = `${dataDirectory(spec.name)}/${layout.run}/doctor`;
   return await findFirewallFor(spec, { directory, owner: dataDirectory(spec.name) }, platform)
-    .catch(() => null); // A kubelet that has just started is trying the same.
+    .catch(() => null); // A kubelet that just started may be running the same test.
 }
 
-async function firstToEnd(directory: string): Promise<ClusterFacts["certificate"]> {
+async function firstToExpire(directory: string): Promise<ClusterFacts["certificate"]> {
   let first: ClusterFacts["certificate"] = null;
   for await (const { name } of Deno.readDir(directory)) {
     if (!name.endsWith(".crt")) continue;

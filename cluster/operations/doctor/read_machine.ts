@@ -16,13 +16,13 @@ import type { MachineFacts } from "./machine_checks.ts";
 import { managerPrograms } from "./packages.ts";
 import { displacements, runningClustersOf } from "../control/mod.ts";
 
-/** No cluster is given this part of 127/8: who listens there listens everywhere. */
-const nobodysAddress = "127.251.0.1";
+/** No cluster uses this loopback address, so a port that is busy here is bound on all addresses. */
+const unusedLoopbackAddress = "127.251.0.1";
 const programsAskedFor = [...managerPrograms, "pasta", "slirp4netns"];
-const answerMs = 5_000;
+const responseTimeoutMs = 5_000;
 const noLimits = { limitProblems: [], endsAtLogout: false };
 
-/** Gathers the facts about this machine. Its trials remove everything that they create. */
+/** Gathers the facts about this machine. Its tests clean up after themselves. */
 export async function readMachine(asked: UpRequest["runtime"], platform: Platform): Promise<MachineFacts> {
   const { clock, disk } = platform;
   const isLinux = Deno.build.os === "linux";
@@ -51,15 +51,15 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
     now: clock.now(),
     programWrittenAt: (await Deno.stat(new URL("../../../deno.json", import.meta.url))).mtime?.getTime() ?? 0,
     env: Deno.env.toObject(),
-    takenPorts: isLinux ? reservedPorts.filter((port) => !isFree(nobodysAddress, port)) : [],
+    takenPorts: isLinux ? reservedPorts.filter((port) => !isFree(unusedLoopbackAddress, port)) : [],
     strays: isLinux ? findStrays() : [],
     kubectl: await kubectlVersion(),
   };
 }
 
-/** A supervisor, and what it starts, are at home in their cluster's directory. */
+/** Finds cluster processes whose working directory, which is always the cluster's, has been deleted. */
 function findStrays(): number[] {
-  // The clusters of this home get a finding of their own, whose cure is `down`.
+  // This home's clusters are reported separately, with `down` as the fix.
   const own = displacements().flatMap(({ name }) => runningClustersOf(name).own).flatMap(({ processes }) => processes);
   return [...Deno.readDirSync("/proc")].map(({ name }) => Number(name)).filter((pid) => {
     if (!Number.isSafeInteger(pid) || own.some((each) => each.pid === pid)) return false;
@@ -67,18 +67,20 @@ function findStrays(): number[] {
       return Deno.readLinkSync(`/proc/${pid}/cwd`).endsWith(" (deleted)") &&
         /\/(cluster\/|\.cache\/\w+\.)entry\//.test(Deno.readTextFileSync(`/proc/${pid}/cmdline`));
     } catch {
-      return false; // Gone, or another user's.
+      return false; // It has exited or is another user's.
     }
   });
 }
 
-/** @param text of /proc/PID/limits; the program raises itself to the hard limit */
+/** Parses the hard open-files limit from /proc/PID/limits. Processes raise their soft limit to it. */
 export function openFilesIn(text: string): number | null {
   const hard = /^Max open files\s+\S+\s+(\S+)/m.exec(text)?.[1];
   return hard === undefined ? null : hard === "unlimited" ? Infinity : Number(hard);
 }
 
-/** As a cluster would have them: a rootless one in a scope of its own, where systemd gives one. */
+/**
+ * Tests the cgroup limits as a cluster would see them: in its own systemd scope if it is rootless and one is available.
+ */
 async function tryLimits(
   isRootless: boolean,
   platform: Platform,
@@ -97,11 +99,11 @@ async function kubectlVersion(): Promise<string | null> {
     const { stdout } = await new Deno.Command(program, {
       args: ["version", "--client", "-o", "json"],
       stdin: "null",
-      signal: AbortSignal.timeout(stretched(answerMs)),
+      signal: AbortSignal.timeout(stretched(responseTimeoutMs)),
     }).output();
     const answer: { clientVersion?: { gitVersion?: string } } = JSON.parse(new TextDecoder().decode(stdout));
     return answer.clientVersion?.gitVersion ?? null;
   } catch {
-    return null; // No kubectl that would be of use.
+    return null; // This kubectl is unusable.
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Rotates the key for encryption at rest. Every apiserver can read with a key before any writes with it, and a key goes only
- * after the last value that needs it. So the rotation may be interrupted anywhere, and a second one begins afresh.
+ * Rotates the key for encryption at rest. Every apiserver can decrypt with a key before any encrypts with it, and a key
+ * is removed only when no value needs it. A rotation can therefore be interrupted at any point and simply rerun.
  */
 import { kindsWith } from "../../../api/kinds/gated.ts";
 import { encryptStore } from "../../../apiserver/mod.ts";
@@ -49,7 +49,7 @@ export async function rotateKey(reshaping: Reshaping, { dropsOldKeys }: { readon
   await distribute(withWriteKey(text, name), "every apiserver writes with it");
   tell(`encrypted ${await rewrite(reshaping, text)} objects with it`);
   if (!dropsOldKeys) return;
-  // An apiserver that starts replays the recent history, which has values that only the old keys decrypt.
+  // Compact first, because a starting apiserver replays recent history, which only the old keys can decrypt.
   await withStore(reshaping, compactAll);
   await distribute(withoutOldKeys(text), "removed the old keys");
 }
@@ -93,7 +93,7 @@ function requireGeneration(found: number, expected: number): void {
 async function awaitMachines(reshaping: Reshaping): Promise<number> {
   let generation = 0;
   await waitFor(reshaping, async () => {
-    // The apiservers are restarting.
+    // This fails while the apiservers are restarting.
     const published: Published | null = await readRoster(reshaping.client).catch(() => null);
     if (published === null) return "The API does not respond";
     generation = published.settings.encryptionKeys?.generation ?? 0;
@@ -103,7 +103,7 @@ async function awaitMachines(reshaping: Reshaping): Promise<number> {
   return generation;
 }
 
-/** Writes every value again that the new key has not encrypted. It works in the store, so no webhook can refuse. */
+/** Re-encrypts every stale value with the new key. It writes directly to the store, so no webhook can reject it. */
 async function rewrite(reshaping: Reshaping, text: string): Promise<number> {
   let count = 0;
   await forEachStale(reshaping, text, async ({ key, value, modRevision }, store) => {
@@ -147,10 +147,10 @@ async function forEachStale(
   });
 }
 
-/** The encrypting store returns an empty value if no key fits, and the stored one if no rule covers its resource. */
+/** The encrypting store returns an empty value if no key matches, and the ciphertext if no rule covers the resource. */
 async function isUnreadable({ key, value }: KeyValue, plain: Store): Promise<boolean> {
   if (value.length > 0) return fromUtf8(value.subarray(0, encryptedPrefix.length)) === encryptedPrefix;
-  // A value may be empty in the store too.
+  // Check the raw store, because the value may really be empty.
   return (await plain.range({ key })).kvs.some((stored) => stored.value.length > 0);
 }
 

@@ -1,6 +1,6 @@
 /**
- * The ServiceAccount in a member as which the hub acts, so that the hub stores no user's own credentials. A token is replaced
- * by replacing its ServiceAccount, because nothing else revokes a token that is bound to no Secret.
+ * Manages the ServiceAccount that the hub uses in a member, so that the hub never stores a user's credentials. A token
+ * is rotated by replacing its ServiceAccount, the only way to revoke one that is not bound to a Secret.
  */
 import type { ClusterRole, ClusterRoleBinding, Namespace, Secret, ServiceAccount } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -20,7 +20,7 @@ import { stretched } from "../../system/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 
 const rbac = "rbac.authorization.k8s.io";
-/** How long the member's token controller may take before it is assumed to have none. */
+/** How long to wait for the member's token controller before assuming that there is none. */
 const tokenControllerMs = 3_000;
 /** The member's apiserver may grant less. */
 const requestedTokenSeconds = 10 * 365 * 24 * 3_600;
@@ -29,18 +29,18 @@ export interface AccountToken {
   /** The name of the ServiceAccount. */
   readonly holder: string;
   readonly token: string;
-  /** RFC 3339; absent: it is valid for as long as the account exists. */
+  /** An RFC 3339 timestamp. If absent, the token is valid for as long as the account exists. */
   readonly expiresAt?: string;
 }
 
-/** It has the hub's ID in it, so that a cluster can be a member of several federations and leave one. */
+/** The name includes the hub's ID, so that a cluster can join and leave several federations independently. */
 export function accountName({ clusterId }: Pick<ClusterSpec, "clusterId">, member: string): string {
   return `karmada-${member}-${clusterId.slice(0, 8)}`;
 }
 
 /**
- * Creates what is missing of the account, its ClusterRole and their binding. The role owns the others.
- * @param renews whether an existing ServiceAccount gets a successor. Both work until {@linkcode revokeOtherTokens}.
+ * Creates the ServiceAccount, ClusterRole and binding if they are missing. The role owns the other objects.
+ * @param renews creates a new ServiceAccount even if one exists. Both work until {@linkcode revokeOtherTokens}.
  */
 export async function createAccount(
   member: RestClient,
@@ -59,7 +59,7 @@ export async function createAccount(
   const holders = holdersOf(binding);
   const latest = holders.at(-1);
   const holder = latest !== undefined && !renews ? latest : `${name}-${platform.random.int(2 ** 30).toString(36)}`;
-  // The binding lists the ServiceAccount before it exists, so that a command that is killed leaves none that the next cannot find.
+  // Add it to the binding first, so that a retry can find a ServiceAccount left by a killed command.
   if (holder !== latest) await bind(member, name, [...holders, holder]);
   const metadata = { name: holder, namespace, ownerReferences };
   await getOrCreate<Namespace>(member, namespaces, { metadata: { name: namespace } });
@@ -76,7 +76,7 @@ export async function createAccount(
   return { holder, ...encoded ? { token: atob(encoded) } : await requestToken(member, holder) };
 }
 
-/** Deletes the account's other ServiceAccounts. `member` must not act as one of them. */
+/** Deletes all ServiceAccounts except `holder`. The `member` client must not be authenticated as one of them. */
 export async function revokeOtherTokens(member: RestClient, name: string, holder: string): Promise<void> {
   const others = holdersOf(await member.get(clusterRoleBindings, name)).filter((each) => each !== holder);
   for (const other of others) {
@@ -109,15 +109,12 @@ async function requestToken(member: RestClient, name: string): Promise<Omit<Acco
   return { token: status.token, expiresAt: status.expirationTimestamp };
 }
 
-/** One request, so that the account can remove itself: it ends its rights, and the garbage collector deletes the rest. */
+/** Deletes only the ClusterRole, so that the account can remove itself. The garbage collector deletes the rest. */
 export async function removeAccount(member: RestClient, name: string): Promise<void> {
   await member.delete(clusterRoles, name, undefined, { propagationPolicy: "Background" }).catch(nullIfNotFound);
 }
 
-/**
- * Creates the object. A leftover of an earlier account of that name gets the new owner, or the garbage collector would
- * delete it.
- */
+/** Creates the object, or adopts a leftover of the same name so that the garbage collector does not delete it. */
 async function getOrCreate<T extends KubeObject>(client: RestClient, info: ResourceInfo, object: T): Promise<T> {
   const { name = "", namespace, ownerReferences } = object.metadata ?? {};
   try {

@@ -1,4 +1,4 @@
-/** Takes members out of a federation, and the hub's account out of them. */
+/** Removes members from a federation, and deletes the hub's account in them. */
 import { isDeleted } from "../../../api/meta.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { nullIfNotFound, type RestClient } from "../../../client/mod.ts";
@@ -14,12 +14,12 @@ import { connect, isRefusal, listMembers, nameOf, readCredentials, requireMember
 import { requireHub } from "../../directory/mod.ts";
 
 const pollMs = 50;
-/** A member that takes longer keeps the hub's account. */
+/** If a member takes longer than this, the hub's account is left in it. */
 const accountRemovalMs = 5_000;
-/** Keeps a Cluster, and so its credentials, until the account is removed: a `leave` that was killed can be repeated. */
+/** Keeps a Cluster and its credentials until the account is removed, so that a killed `leave` can be retried. */
 const leavingFinalizer = "sauropod.dev/leave";
 
-/** Objects in the member stay, and so does a cluster that `up` made. @returns a sentence if the hub's account stays too */
+/** Unregisters a member, keeping the cluster and its objects. @returns a warning if the hub's account remains */
 export async function leaveMember(
   { name: hubName }: Pick<ClusterSpec, "name">,
   name: string,
@@ -27,7 +27,7 @@ export async function leaveMember(
   platform: Platform,
 ): Promise<string | null> {
   using _lock = await lockFederation(hubName, waitMs);
-  // The command that had the lock may have added members, or deleted the hub.
+  // Reread the hub, because the previous lock holder may have changed or deleted it.
   const hub = await requireHub(hubName);
   return await withHub(hub, platform, async (client) => {
     const members = await listMembers(client);
@@ -38,7 +38,7 @@ export async function leaveMember(
     const member = requireMember(members, name);
     const removeItsAccount = await accountRemoval(hub, client, member, platform);
     if (!isDeleted(member)) await holdCluster(client, name, true);
-    // The hub's controllers let go of a member as soon as its Cluster is being deleted.
+    // The hub's controllers stop managing a member as soon as its Cluster has a deletion timestamp.
     await client.delete(clusters, name).catch(nullIfNotFound);
     const problem = await removeItsAccount();
     await holdCluster(client, name, false);
@@ -59,7 +59,10 @@ async function holdCluster(client: RestClient, name: string, holds: boolean): Pr
   await client.patch(clusters, { name }, "merge", { metadata }).catch(nullIfNotFound);
 }
 
-/** Before a hub is deleted. @param deleted the clusters that go with it, of which one may have left and been joined again */
+/**
+ * Removes the hub's account from joined members before the hub is deleted.
+ * @param deleted the clusters deleted with the hub, which are skipped even if they left and rejoined
+ */
 export async function removeJoinedAccounts(
   hub: ClusterSpec,
   deleted: readonly ClusterSpec[],
@@ -87,7 +90,7 @@ export async function removeJoinedAccounts(
   );
 }
 
-/** Reads the credentials now, since they go with the Cluster. The result returns a sentence when it fails. */
+/** Reads the credentials before the Cluster is deleted, and returns a function that removes the account or warns. */
 async function accountRemoval(
   hub: ClusterSpec,
   client: RestClient,
@@ -102,7 +105,7 @@ async function accountRemoval(
   return async () => {
     if (credentials === null) return stays;
     using connection = connect(credentials, platform);
-    // Imported Services would lead nowhere now. One that cannot be deleted must not keep the account alive.
+    // Delete the imported Services, which have no backends now. A failure must not prevent removing the account.
     const removal = removeImports(connection.client, hubId).catch(() => {})
       .then(() => removeAccount(connection.client, account))
       // A `leave` that was killed may have removed the account already.

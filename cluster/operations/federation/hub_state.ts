@@ -1,9 +1,11 @@
-/** This module stores this machine's state of a federation, which is not in the hub's API. */
+/** Stores the federation state that is local to this machine rather than in the hub's API. */
 import { changeSpec, dataDirectory, ensureHome } from "../../directory/mod.ts";
 import { lockFile } from "../../system/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 
-/** Held by `up`, `down`, `join` and `leave`. The file is outside the hub's directory, which comes and goes under it. */
+/**
+ * Locked by `up`, `down`, `join` and `leave`. The file is outside the hub's directory, which they create and delete.
+ */
 export async function lockFederation(hub: string, waitMs: number): Promise<Disposable> {
   const holder = `another command that changes federation "${hub}"`;
   return await lockFile(`${await ensureHome()}/.federation-${hub}.lock`, holder, waitMs);

@@ -21,7 +21,7 @@ interface Context {
 export interface KubeconfigOptions {
   /** Only this member's context. */
   readonly member?: string | undefined;
-  /** Is told of a member that is left out. */
+  /** Called for each member that is skipped. */
   readonly onNote: (line: string) => void;
 }
 
@@ -54,7 +54,7 @@ export async function federationKubeconfig(
   }, { lineWidth: 0, version: "1.1" });
 }
 
-/** Writes it into the hub's directory, for its owner alone. @returns the path */
+/** Writes the kubeconfig into the hub's directory, readable only by its owner. @returns the path */
 export async function writeFederationKubeconfig(
   hub: ClusterSpec,
   options: KubeconfigOptions,

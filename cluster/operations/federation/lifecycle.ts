@@ -36,17 +36,17 @@ import { changeOwnMembers, lockFederation, ownMembersOf } from "./hub_state.ts";
 import { registerOwnMember, requireFreeNames, waitForMembers } from "./membership.ts";
 
 const defaultMembers = 3;
-/** More would only slow each other down, towards their deadlines. */
+/** More concurrent starts would slow each other down and risk timeouts. */
 const startsAtOnce = 4;
 
 export interface FederationRequest {
   /** The name of the hub's cluster. */
   readonly name: string;
-  /** Default: those that the federation has, or three for a new one. */
+  /** Defaults to the current members, or to three for a new federation. */
   readonly members?: number | undefined;
-  /** Three control planes each, and a process for every component. */
+  /** Gives each cluster three control planes and one process per component. */
   readonly ha: boolean;
-  /** For members that do not exist yet. */
+  /** The settings for newly created members. */
   readonly member: Pick<UpRequest, "workers" | "hollowNodes" | "runtime" | "moreAddOns" | "addOns">;
   readonly timers: UpRequest["timers"];
   /** The port of the hub's API. */
@@ -59,7 +59,10 @@ export interface FederationUpOptions {
   readonly onNote: (cluster: string, line: string) => void;
 }
 
-/** Resolves when the hub sees its own members Ready. What has started stays when another cluster fails. @returns the hub */
+/**
+ * Starts the hub and its local members and waits until they are Ready. One failure does not stop the others. @returns
+ * the hub
+ */
 export async function federationUp(
   request: FederationRequest,
   options: FederationUpOptions,
@@ -69,13 +72,13 @@ export async function federationUp(
   const longest = clusterNameOf(name, `member${maxOwnMembers}`);
   if (!isClusterName(longest)) throw usageError(`The name "${name}" is too long for members such as ${longest}`);
   using _lock = await lockFederation(name, options.waitMs);
-  const existing = await ownCluster(name, name, platform);
+  const existing = await readFederationSpec(name, name, platform);
   const asked = memberNames(request.members ?? (existing === null ? defaultMembers : 0));
   const known = existing === null ? [] : ownMembersOf(existing);
   const members = [...new Set([...known, ...asked])];
-  for (const member of members) await ownCluster(name, clusterNameOf(name, member), platform);
+  for (const member of members) await readFederationSpec(name, clusterNameOf(name, member), platform);
   if (existing === null) await requireMergeable(name, null);
-  // Once, before each cluster would.
+  // Fetch once here, rather than concurrently in each cluster's start.
   await fetchDependencies(ownProgram);
 
   const startHub = () => start(hubRequest(request, members), [], options, platform);
@@ -103,8 +106,8 @@ export async function federationUp(
   return hub;
 }
 
-/** Null: the name is free. @throws CliError when a cluster has it that is not this federation's */
-async function ownCluster(hub: string, name: string, platform: Platform): Promise<ClusterSpec | null> {
+/** Returns the cluster's spec, or null if the name is free. @throws CliError if it belongs to another cluster */
+async function readFederationSpec(hub: string, name: string, platform: Platform): Promise<ClusterSpec | null> {
   const state = await directoryState(name, platform.disk);
   if (state === "absent" || state === "discardable") return null;
   const spec = await readSpec(name);
@@ -159,7 +162,8 @@ async function start(
   };
   const creation = { retain: false, bootstrap: { nodes, objects: [] }, mergeKubeconfig: federation?.role === "hub" };
   try {
-    const exists = await ownCluster(federation?.role === "member" ? federation.hub : name, name, platform) !== null;
+    const exists =
+      await readFederationSpec(federation?.role === "member" ? federation.hub : name, name, platform) !== null;
     const spec = exists
       ? await resumeCluster(name, options, platform)
       : await createCluster(request, { ...options, ...creation }, platform);
@@ -171,7 +175,7 @@ async function start(
   }
 }
 
-/** Runs every task to its end. @returns the errors, by cluster */
+/** Runs all tasks, even if some fail. @returns the errors, by cluster name */
 async function forEachCluster(
   tasks: readonly { readonly name: string; run(): Promise<unknown> }[],
 ): Promise<Map<string, unknown>> {
@@ -191,16 +195,16 @@ export interface FederationDownOptions {
   readonly onNote: (line: string) => void;
 }
 
-/** Deletes the clusters that `federation up` made, and no other. Idempotent. @returns whether there was one */
+/** Deletes only the clusters that `federation up` created. Idempotent. @returns whether there were any */
 export async function federationDown(
   name: string,
   { waitMs, onRemoved, onNote }: FederationDownOptions,
   platform: Platform,
 ): Promise<boolean> {
   checkName(name);
-  if ((await removable(name, platform)).length === 0) return false;
+  if ((await findRemovableClusters(name, platform)).length === 0) return false;
   using _lock = await lockFederation(name, waitMs);
-  const clusters = await removable(name, platform);
+  const clusters = await findRemovableClusters(name, platform);
   const hub = clusters.find((each) => each.name === name)?.spec;
   if (hub) await removeJoinedAccounts(hub, clusters.flatMap(({ spec }) => spec ?? []), onNote, platform);
   const failures = await forEachCluster(clusters.map(({ name, spec }) => ({
@@ -216,8 +220,11 @@ export async function federationDown(
   return true;
 }
 
-/** A spec is null for a directory that an `up` left before it wrote one. */
-async function removable(hub: string, platform: Platform): Promise<{ name: string; spec: ClusterSpec | null }[]> {
+/** Lists the federation's clusters. `spec` is null if an `up` was interrupted before writing it. */
+async function findRemovableClusters(
+  hub: string,
+  platform: Platform,
+): Promise<{ name: string; spec: ClusterSpec | null }[]> {
   const names = [hub, ...memberNames(maxOwnMembers).map((member) => clusterNameOf(hub, member))];
   const found = [];
   for (const name of (await clusterDirectories(platform.disk)).filter((each) => names.includes(each))) {
@@ -229,7 +236,7 @@ async function removable(hub: string, platform: Platform): Promise<{ name: strin
   return found;
 }
 
-/** Null: the directory is in use, by an `up` of somebody's own cluster. */
+/** Removes a directory without a spec. Returns null if an unrelated `up` is using it. */
 async function removeIfAbandoned(name: string, platform: Platform): Promise<readonly string[] | null> {
   using lock = await lockLifecycle(name, platform, 0).catch((error) => {
     if (error instanceof DeadlineError) return null;

@@ -1,4 +1,4 @@
-/** The members as the hub knows them, and how the command line reaches them. */
+/** Reads the hub's member list, and connects the CLI to the members. */
 import type { Secret } from "../../../api/gen/types.ts";
 import { secrets } from "../../../api/resources.ts";
 import { errorMessage } from "../../../base/errors.ts";
@@ -34,7 +34,7 @@ export function connect(options: TransportOptions, platform: Platform): Connecti
   return { transport, client, [Symbol.dispose]: transport.close };
 }
 
-/** Runs `use` as the hub's administrator. @throws CliError when the hub does not run, or fails a request */
+/** Runs `use` as the hub's administrator. @throws CliError if the hub is not running or a request fails */
 export async function withHub<T>(
   hub: ClusterSpec,
   platform: Platform,
@@ -48,7 +48,7 @@ export async function withHub<T>(
   return await use(adminClient(hub, platform)).catch(failureOf(`The hub "${hub.name}"`));
 }
 
-/** Turns a failed request into one sentence. Other errors pass. @param subject begins the sentence */
+/** Returns a handler that converts API and transport errors to CliErrors. @param subject starts the message */
 export function failureOf(subject: string): (cause: unknown) => never {
   return (cause) => {
     if (cause instanceof ApiError) throw failedError(`${subject} refused: ${cause.message}`, { cause });
@@ -57,7 +57,7 @@ export function failureOf(subject: string): (cause: unknown) => never {
   };
 }
 
-/** Whether a server has refused the credentials, or their rights. */
+/** Returns true for an authentication or authorization error. */
 export function isRefusal(error: unknown): boolean {
   return error instanceof ApiError && (error.code === 401 || error.code === 403);
 }
@@ -70,7 +70,7 @@ export function readyCondition({ status }: Cluster): { status: string; message?:
   return status?.conditions?.find(({ type }) => type === "Ready");
 }
 
-/** Sorted by name. A hub that has only just started does not serve the kind yet, and has none. */
+/** Lists the members by name. The list is empty if a newly started hub does not serve the kind yet. */
 export async function listMembers(hub: RestClient): Promise<Cluster[]> {
   const list = await hub.list<Cluster>(clusters).catch(nullIfNotFound);
   return list?.items.sort((a, b) => naturally(nameOf(a), nameOf(b))) ?? [];

@@ -35,7 +35,7 @@ const newTokenMs = 5_000;
 
 export interface MemberRequest {
   readonly name: string;
-  /** The credentials of somebody who may create the account. They are used once, and not stored. */
+  /** Credentials that may create the account. They are used once and not stored. */
   readonly access: TransportOptions;
   readonly zones?: readonly string[] | undefined;
   readonly region?: string | undefined;
@@ -43,7 +43,7 @@ export interface MemberRequest {
   readonly labels?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Joining a member again under its name renews its address and replaces its token. @returns when its token expires, if it does */
+/** Registers a member. Joining again updates its address and rotates its token. @returns the token's expiry, if any */
 export async function joinMember(
   { name: hubName }: Pick<ClusterSpec, "name">,
   request: MemberRequest,
@@ -57,7 +57,9 @@ export async function joinMember(
   return expiresAt;
 }
 
-/** Also follows a member that has a new port, or was deleted and created again. The caller holds the federation's lock. */
+/**
+ * Registers a local member, or updates one that has a new port or was recreated. The caller holds the federation lock.
+ */
 export async function registerOwnMember(
   hub: ClusterSpec,
   name: string,
@@ -113,7 +115,7 @@ function register(
       const { skipVerify, proxyUrl } = access.overrides ?? {};
       const tls = omitUndefined({ ca: access.tls?.ca });
       const credentials = { endpoints: [apiEndpoint], tls, token, overrides: omitUndefined({ skipVerify, proxyUrl }) };
-      await store(
+      await saveMember(
         client,
         memberObjects({ name, credentials, ...omitUndefined({ id }), ...place }),
         existing !== undefined,
@@ -129,7 +131,7 @@ function register(
   });
 }
 
-/** Acts as the new holder, since the kubeconfig of the command may have the token that is revoked. */
+/** Revokes the old tokens using the new one, because the command's kubeconfig may hold a token being revoked. */
 async function revoke(
   credentials: TransportOptions,
   { account, holder }: { readonly account: string; readonly holder: string },
@@ -167,8 +169,11 @@ async function waitForKinds(
   });
 }
 
-/** The Secret comes first, so that the controller never sees a member without credentials; then the Cluster owns it. */
-async function store(
+/**
+ * Saves the Secret before the Cluster, so that the controller never sees a member without credentials, then sets its
+ * owner.
+ */
+async function saveMember(
   hub: RestClient,
   { cluster, secret }: { readonly cluster: Cluster; readonly secret: Secret },
   exists: boolean,
@@ -177,7 +182,7 @@ async function store(
   const target = { name: secret.metadata?.name ?? "", namespace: secret.metadata?.namespace ?? "" };
   const isReplaced = await hub.update(secrets, secret).catch(nullIfNotFound) !== null;
   if (!isReplaced) await hub.create(secrets, secret);
-  // Null removes what only the former kubeconfig had.
+  // The nulls clear settings left from the previous kubeconfig.
   const spec = { insecureSkipTLSVerification: null, proxyURL: null, ...cluster.spec };
   const stored = exists
     ? await hub.patch<Cluster>(clusters, { name }, "merge", { ...cluster, spec })
@@ -189,7 +194,7 @@ async function store(
   await hub.patch(secrets, target, "merge", { metadata: { ownerReferences: [owner] } });
 }
 
-/** @throws CliError when a cluster that was joined has one of the names */
+/** @throws CliError if a joined cluster already has one of the names */
 export function requireFreeNames(hub: ClusterSpec, names: readonly string[], platform: Platform): Promise<void> {
   return withHub(hub, platform, async (client) => {
     for (const member of (await listMembers(client)).filter((each) => names.includes(nameOf(each)))) {

@@ -5,29 +5,26 @@ import type { Timers } from "../../../platform/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import type { ManifestObject } from "../../model/mod.ts";
 
-/**
- * This is how long to retry an object that depends on one that was just created, such as a CRD's kind or a namespace's
- * ServiceAccount.
- */
-const patienceMs = 10_000;
+/** How long to retry an object whose dependency was just created, such as a CRD or a namespace's ServiceAccount. */
+const retryTimeoutMs = 10_000;
 const pauseMs = 100;
 const userAgent = "sauropod-cluster";
 
-/** Applies objects in their order, as `kubectl apply --server-side` does. @throws CliError for one that is refused */
+/** Applies the objects in order, as `kubectl apply --server-side` does. @throws CliError if one is rejected */
 export async function applyObjects(
   objects: readonly ManifestObject[],
   transport: Transport,
   { timers }: { readonly timers: Timers },
 ): Promise<void> {
   for (const { object, file } of objects) {
-    let answer = await applyObject(object, transport);
-    for (let waitedMs = 0; answer !== null && answer.isEarly && waitedMs < patienceMs; waitedMs += pauseMs) {
+    let failure = await applyObject(object, transport);
+    for (let waitedMs = 0; failure !== null && failure.isEarly && waitedMs < retryTimeoutMs; waitedMs += pauseMs) {
       await timers.sleep(pauseMs);
-      answer = await applyObject(object, transport);
+      failure = await applyObject(object, transport);
     }
-    if (answer === null) continue;
+    if (failure === null) continue;
     const name = `${object.kind} ${object.metadata?.name ?? ""}`.trim();
-    throw failedError(`Cannot apply ${name} of ${file}: ${answer.message}`, {
+    throw failedError(`Cannot apply ${name} of ${file}: ${failure.message}`, {
       hint: `the cluster is running; fix the file, then run: kubectl apply -f ${file}`,
     });
   }
@@ -35,7 +32,7 @@ export async function applyObjects(
 
 export interface Refusal {
   readonly message: string;
-  /** The same may succeed in a moment. */
+  /** Whether the failure is transient, because a dependency does not exist yet. */
   readonly isEarly: boolean;
 }
 
@@ -43,7 +40,7 @@ export function applyObject(object: KubeObject, transport: Transport): Promise<R
   return send("PATCH", object, transport);
 }
 
-/** An object that is not there counts as deleted. */
+/** Deletes an object. A missing object counts as success. */
 export function deleteObject(object: KubeObject, transport: Transport): Promise<Refusal | null> {
   return send("DELETE", object, transport);
 }
@@ -53,7 +50,7 @@ async function send(method: "PATCH" | "DELETE", object: KubeObject, transport: T
   const base = apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   const headers = { accept: "application/json", "user-agent": userAgent };
   const list = await transport(base, { method: "GET", headers });
-  // A group that is not served yet has no more to say than 404.
+  // A group that is not served yet returns a 404 without a JSON body.
   const { resources = [] }: { resources?: readonly ServedResource[] } = await list.json().catch(() => ({}));
   const served = resources.find((each) => each.kind === kind && !each.name.includes("/"));
   if (served === undefined) return { message: `there is no kind ${kind} in ${apiVersion}`, isEarly: true };

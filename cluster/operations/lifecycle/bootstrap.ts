@@ -16,7 +16,7 @@ import {
 } from "../../model/mod.ts";
 import { applyObjects } from "./apply_objects.ts";
 
-/** Reads all that is to be applied, so that what is wrong with it is told before anything is made. @throws CliError */
+/** Reads and parses all manifests up front, so that errors are reported before anything is created. @throws CliError */
 export async function readManifests(sources: readonly ManifestSource[]): Promise<ManifestObject[]> {
   const objects: ManifestObject[] = [];
   for (const source of sources) {
@@ -35,13 +35,14 @@ function objectsIn(file: string, read: () => string): ManifestObject[] {
   try {
     return objectsOfText(read()).map((object) => ({ object, file }));
   } catch (cause) {
-    const isTheirs = cause instanceof TextFileError || cause instanceof YamlSyntaxError || cause instanceof TypeError;
-    if (!isTheirs) throw cause;
+    const isInputError = cause instanceof TextFileError || cause instanceof YamlSyntaxError ||
+      cause instanceof TypeError;
+    if (!isInputError) throw cause;
     throw usageError(`Cannot use ${file}, ${cause.message}`, { cause });
   }
 }
 
-/** The file, or a directory's, as kubectl chooses them. */
+/** Returns the file itself, or the manifest files in a directory, selected as kubectl does. */
 async function filesAt(path: string): Promise<string[]> {
   if (!await mayExist(path)) throw usageError(`There is no file ${path}`);
   const names = await entriesOf(path);

@@ -62,9 +62,9 @@ import { type BringUpOptions, waitReady } from "./wait_ready.ts";
 
 export interface CreateOptions extends BringUpOptions {
   readonly retain: boolean;
-  /** Called once the cluster's directory is this call's own. `undo` removes what the call has made, and nothing else. */
+  /** Called once the cluster's directory is claimed. `undo` removes only what this call created. */
   readonly onClaimed?: (undo: () => Promise<void>) => void;
-  /** Puts data into the new cluster's directory before anything runs. */
+  /** Writes initial data into the new cluster's directory before any process starts. */
   readonly seed?: (spec: ClusterSpec) => Promise<void>;
   readonly bootstrap?: Bootstrap;
 }
@@ -73,8 +73,8 @@ export interface CreateOptions extends BringUpOptions {
 const takeOverMs = 10_000;
 
 /**
- * Makes and starts a cluster; resolves when every node is Ready. What fails half-way is taken away again, unless
- * `retain` asks to keep it. `mergeKubeconfig`: also make it the user's current context.
+ * Creates and starts a cluster, and resolves when every node is Ready. A failed cluster is removed unless `retain` is
+ * set. `mergeKubeconfig` also makes it the user's current context.
  */
 export async function createCluster(
   request: UpRequest,
@@ -91,7 +91,7 @@ export async function joinCluster(
   options: CreateOptions,
   platform: Platform,
 ): Promise<ClusterSpec> {
-  // Loaded when needed, as all that only machines of several have use for.
+  // Imported lazily, like all multi-machine code.
   const { provisionJoined } = await import("../machines/mod.ts");
   const mergeKubeconfig = request.certificateKey !== undefined;
   if (mergeKubeconfig) await requireMergeable(checkName(request.name), null);
@@ -144,7 +144,7 @@ async function create(
   return spec;
 }
 
-/** Instant, except at the first start of a version: then it says what takes the time. */
+/** Copies and bundles the program. This is slow only on a version's first start, when it prints a notice. */
 async function prepareProgram(name: string, { onProgress }: BringUpOptions, { timers }: Platform): Promise<void> {
   const line = "Preparing the components: this version has not run here before";
   const timer = timers.schedule(1_000, () => onProgress({ kind: "log", line }));
@@ -171,7 +171,7 @@ async function publish(
   await (await import("../machines/mod.ts")).finishJoin(spec, waitMs, platform);
 }
 
-/** Learns what has changed while this machine was off, before its members or kubelets can act on an old roster. */
+/** Refreshes the roster before starting, so that members and kubelets do not act on a stale one. */
 async function withCurrentRoster(spec: ClusterSpec, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
   if (otherMachines(spec).length === 0) return spec;
   const { refreshRoster } = await import("../machines/mod.ts");
@@ -182,7 +182,7 @@ async function withCurrentRoster(spec: ClusterSpec, options: BringUpOptions, pla
   return await requireSpec(spec.name);
 }
 
-/** @throws CliError on a machine that its cluster has removed */
+/** @throws CliError if this machine has been removed from the cluster */
 export function requireMembership({ name, isRemoved }: ClusterSpec): void {
   if (!isRemoved) return;
   throw failedError(
@@ -194,7 +194,7 @@ export function requireMembership({ name, isRemoved }: ClusterSpec): void {
   );
 }
 
-/** A manifest that the API refuses is reported once: the cluster runs, and its user applies the corrected file. */
+/** Applies the bootstrap objects. A rejected manifest is not retried, because the user reapplies it by hand. */
 async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform: Platform): Promise<void> {
   try {
     await applyBootstrap(spec, bootstrap, platform);
@@ -206,8 +206,8 @@ async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform:
 }
 
 /**
- * Starts a stopped (or killed) cluster again: same objects, same addresses. A running one is only waited for. Either way
- * it finishes what an interrupted command has left undone.
+ * Restarts a stopped or killed cluster with its objects and addresses, or waits for a running one. In both cases it
+ * completes any interrupted command.
  */
 export async function resumeCluster(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
   stretchDeadlines(options.waitMs);
@@ -231,13 +231,13 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     });
   }
   if (runningClustersOf(name).original !== null) requireInPlace(name);
-  // The processes of a cluster that was moved use its former path.
+  // A moved cluster is restarted too, because its processes still use the old path.
   if (displacementOf(name) !== null || await askStatus(name, platform) === null) {
     await requireContainers(spec);
     await stopProcesses(name, platform);
     await requireOwnAddress(spec, options, platform);
-    held.use(reserveSlice(spec.slice)); // Where it is taken, `withFreePort` says by which address.
-    // It may have been stopped for years: its authority is at hand, its port perhaps another's.
+    held.use(reserveSlice(spec.slice)); // If the slice is taken, `withFreePort` reports the conflicting address.
+    // The certificates may have expired while the cluster was stopped.
     await renewCertificates(`${dataDirectory(name)}/${layout.pki}`, platform.clock.now());
     spec = await withCurrentRoster(spec, options, platform);
     requireMembership(spec);
@@ -270,7 +270,9 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   return spec;
 }
 
-/** A store with a roster cannot listen without the machine's address. Other clusters start, and listen there once it is back. */
+/**
+ * Checks that the machine still has its address. Only a cluster with a roster fails without it. Others bind it later.
+ */
 async function requireOwnAddress(spec: ClusterSpec, options: BringUpOptions, platform: Platform): Promise<void> {
   if (spec.listen === undefined && spec.joined === undefined) return;
   const { addressProblem } = await import("../machines/mod.ts");
@@ -283,21 +285,23 @@ async function requireOwnAddress(spec: ClusterSpec, options: BringUpOptions, pla
   options.onProgress({ kind: "log", line: `${problem.cause}. To use another: ${problem.cure}` });
 }
 
-/** Whether the user's kubeconfig gets its context. A federation's member has none, so that kubectl stays with the hub. */
+/** Returns whether the cluster gets a context in the user's kubeconfig. Members do not, so kubectl stays on the hub. */
 export function hasUserContext(spec: ClusterSpec): boolean {
   return !isWorkerOnly(spec) && spec.federation?.role !== "member";
 }
 
-/** Ends the processes and keeps the data. @param containerGraceMs between SIGTERM and SIGKILL for programs in pods */
+/**
+ * Stops the processes and keeps the data. @param containerGraceMs the time between SIGTERM and SIGKILL for containers
+ */
 export async function stopCluster(name: string, containerGraceMs: number, platform: Platform): Promise<void> {
   using _lock = await lockLifecycle(name, platform, takeOverMs).catch(() => null);
   await stopProcesses(name, platform, containerGraceMs);
 }
 
 /**
- * Ends the processes, removes the kubeconfig's entry and the data, also of a half-made cluster. Idempotent.
- * @returns sentences about what is left in kubeconfigs that cannot be changed, or in a cluster on another machine
- * @throws CliError for a directory that is not a cluster's
+ * Stops a cluster and removes its kubeconfig entry and data, even if it is incomplete. Idempotent.
+ * @returns warnings about leftovers in kubeconfigs or in a cluster on another machine
+ * @throws CliError if the directory is not a cluster's
  */
 export async function removeCluster(name: string, platform: Platform): Promise<readonly string[]> {
   const [running] = runningClustersOf(checkName(name)).own;
@@ -317,7 +321,7 @@ export async function removeCluster(name: string, platform: Platform): Promise<r
 /** {@linkcode removeCluster} for a caller that holds the lifecycle lock. */
 export async function removeLocked(name: string, platform: Platform): Promise<readonly string[]> {
   const spec = await readSpec(name).catch(() => null);
-  // A copy shares its place in the cluster, and its context, with the original.
+  // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   const notDeregistered = (spec?.joined ?? spec?.roster) === undefined
     ? null
@@ -328,7 +332,7 @@ export async function removeLocked(name: string, platform: Platform): Promise<re
   return notDeregistered === null ? problems : [notDeregistered, ...problems];
 }
 
-/** Says what containers lack on this machine. */
+/** Reports the host's limitations for containers. */
 async function reportHostWarnings(
   spec: ClusterSpec,
   { onProgress }: BringUpOptions,

@@ -2,7 +2,7 @@ import { usageError } from "../../system/mod.ts";
 import { type CloudSpec, maxWorkers as mostWorkers } from "../../model/mod.ts";
 import type { OptionValues } from "../../options/mod.ts";
 
-/** Undefined: the cluster is in no cloud. @throws CliError */
+/** Validates the cloud options. Returns undefined if no cloud is requested. @throws CliError */
 export function readCloudRequest(
   request: OptionValues & { readonly workers: number },
 ): CloudSpec | undefined {

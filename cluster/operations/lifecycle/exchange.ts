@@ -1,10 +1,10 @@
 /**
- * Exchanges the data of a stopped cluster for those of a backup, so that a kill at any point loses neither. All happens in
- * `restore/` of the cluster's directory:
+ * Swaps a stopped cluster's data with a backup's, so that a crash at any point loses neither. It works in the cluster's
+ * `restore/` directory:
  *
- * - `staging/` is being filled, and counts for nothing.
- * - Renaming it to `incoming/` commits. From then on, whoever takes the lifecycle lock finishes the exchange.
- * - `outgoing/` has what was replaced, until the cluster has started. Renaming it to `incoming/` goes back.
+ * - `staging/` is being filled, and can be discarded.
+ * - Renaming it to `incoming/` commits. From then on, the next holder of the lifecycle lock finishes the swap.
+ * - `outgoing/` keeps the replaced data until the cluster has started. Renaming it to `incoming/` rolls back.
  */
 import { utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
@@ -17,7 +17,7 @@ import { dataDirectory, layout, parseSpec } from "../../directory/mod.ts";
 import type { BringUpOptions } from "./wait_ready.ts";
 import { recordSlice } from "../../host/network/mod.ts";
 
-/** A test replaces the register of slices, which lies outside the cluster's directory. */
+/** Tests stub `recordSlice`, because the slice register is outside the cluster's directory. */
 type Deps = Platform & { readonly recordSlice?: typeof recordSlice };
 
 const directories = [layout.pki, layout.config, layout.volumes, "data", "members"] as const;
@@ -32,7 +32,7 @@ async function exists(disk: Disk, path: string): Promise<boolean> {
   return await disk.stat(path) !== null;
 }
 
-/** @throws CliError where one of them is a link or a mount point, which a rename would leave behind or fail on */
+/** @throws CliError if a directory to swap is a symlink or mount point, which a rename cannot move properly */
 export async function requireExchangeable(name: string): Promise<void> {
   const root = await Deno.realPath(dataDirectory(name));
   const mountPoints = (tryRead("/proc/self/mountinfo") ?? "").split("\n").map((line) =>
@@ -46,7 +46,7 @@ export async function requireExchangeable(name: string): Promise<void> {
   }
 }
 
-/** An empty directory for the new data. */
+/** Creates an empty staging directory and returns its path. */
 export async function makeStaging(name: string, platform: Platform): Promise<string> {
   const { staging } = pathsOf(name);
   await removeTree(staging, platform);
@@ -57,18 +57,18 @@ export async function makeStaging(name: string, platform: Platform): Promise<str
 export async function discardStaging(name: string, platform: Platform): Promise<void> {
   const { staging, work } = pathsOf(name);
   await removeTree(staging, platform);
-  await platform.disk.remove(work).catch(() => {}); // only if it is empty
+  await platform.disk.remove(work).catch(() => {}); // This succeeds only if it is empty.
 }
 
-/** Puts the staged data in place. No process of the cluster runs. */
+/** Swaps the staged data into place. The cluster must be stopped. */
 export async function commitStaging(name: string, platform: Deps): Promise<void> {
   const { root, work, staging, incoming, outgoing } = pathsOf(name);
   const { disk, random } = platform;
-  // With every entry on both sides, the exchange is its own inverse.
+  // Make every entry exist on both sides, so that a rollback is the same swap again.
   for (const side of [root, staging]) await completeEntries(side, disk);
   await withFile(disk, `${staging}/${layout.spec}`, {}, (file) => file.sync());
   for (const directory of [staging, root]) await disk.syncDirectory(directory);
-  // An earlier restore was killed before its cluster had started: this may be the only copy of what it replaced.
+  // An earlier restore was interrupted. Keep its `outgoing/`, which may be the only copy of the replaced data.
   if (await exists(disk, outgoing)) await disk.rename(outgoing, `${work}/earlier-${random.uuid().slice(0, 8)}`);
   await disk.rename(staging, incoming);
   await finishExchange(name, platform);
@@ -80,7 +80,7 @@ async function completeEntries(directory: string, disk: Disk): Promise<void> {
   if (!await exists(disk, record)) await disk.writeFileAtomic(record, utf8(encodeRecord(emptyRecord)));
 }
 
-/** Puts back what {@linkcode commitStaging} has replaced. No process of the cluster runs. */
+/** Rolls back {@linkcode commitStaging}. The cluster must be stopped. */
 export async function revertExchange(name: string, platform: Deps): Promise<void> {
   const { incoming, outgoing } = pathsOf(name);
   await finishExchange(name, platform);
@@ -108,11 +108,11 @@ export async function finishExchange(name: string, deps: Deps): Promise<void> {
   for (const entry of entries) {
     const [current, former] = [`${root}/${entry}`, `${outgoing}/${entry}`];
     if (entry === layout.spec) {
-      // Copied: a directory without a spec is no cluster to `start`.
+      // Copy the spec instead of moving it, because `start` does not recognize a directory without one.
       const text = await textIfPresent(disk, current);
       if (text !== null) await disk.writeFileAtomic(former, utf8(text));
     } else if (await exists(disk, current) && !await exists(disk, former)) await disk.rename(current, former);
-    // After a power loss, the second rename must not be there without the first.
+    // Sync, so that a power loss cannot persist the second rename without the first.
     await disk.syncDirectory(outgoing);
     await disk.rename(`${incoming}/${entry}`, current);
   }
@@ -124,7 +124,7 @@ export async function finishExchange(name: string, deps: Deps): Promise<void> {
   await disk.syncDirectory(work);
 }
 
-/** The cluster has started, so what a restore has replaced or left half-done is of no more use. */
+/** Deletes a restore's replaced data and leftovers once the cluster has started. */
 export async function discardRestore(name: string, { onProgress }: BringUpOptions, platform: Platform): Promise<void> {
   const { work } = pathsOf(name);
   await removeTree(work, platform).catch((error) => {

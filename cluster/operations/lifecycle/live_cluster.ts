@@ -7,9 +7,9 @@ import type { Progress } from "./wait_ready.ts";
 import { balancerUrl } from "../../model/mod.ts";
 
 export interface ClusterOptions extends Partial<Omit<UpRequest, "name" | "port">> {
-  /** Default: a name that no other cluster has. */
+  /** Defaults to a unique name. */
   readonly name?: string;
-  /** Give up when not every node is Ready by then, in milliseconds. Default 60,000. */
+  /** The timeout for all nodes to become Ready, in milliseconds. Defaults to 60,000. */
   readonly waitMs?: number;
   readonly onProgress?: (progress: Progress) => void;
 }
@@ -23,7 +23,7 @@ export interface LiveCluster extends AsyncDisposable {
   readonly kubeconfig: string;
   /** The administrator's client. */
   readonly client: RestClient;
-  /** Disposes of the cluster, where there is no `await using`. */
+  /** Disposes of the cluster, for code that cannot use `await using`. */
   stop(): Promise<void>;
 }
 

@@ -3,8 +3,8 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { unpastedYaml } from "../../../base/values/mod.ts";
 
 /**
- * The objects of a manifest: any number of YAML or JSON documents, lists opened.
- * @throws TypeError for a document that is no Kubernetes object, YamlSyntaxError for one that is no YAML; both name the line
+ * Parses a manifest of any number of YAML or JSON documents, flattening lists.
+ * @throws TypeError for a non-Kubernetes document, or YamlSyntaxError for invalid YAML, each with the line number
  */
 export function objectsOfText(text: string): KubeObject[] {
   try {
@@ -21,7 +21,7 @@ function objectsAsWritten(text: string): KubeObject[] {
   let lineBefore = 0;
   for (const part of text.split(/^---(?=\s|$).*$/m)) {
     const value = parseAt(part, lineBefore);
-    if (value !== undefined && value !== null) objects.push(...opened(value, lineBefore + firstLine(part)));
+    if (value !== undefined && value !== null) objects.push(...flattenLists(value, lineBefore + firstLine(part)));
     lineBefore += part.split("\n").length - 1;
   }
   return objects;
@@ -42,13 +42,13 @@ function firstLine(part: string): number {
   return part.split("\n").findIndex((line) => /^\s*[^\s#]/.test(line)) + 1;
 }
 
-function opened(value: unknown, line: number): readonly KubeObject[] {
+function flattenLists(value: unknown, line: number): readonly KubeObject[] {
   if (!isObject(value)) {
     throw new TypeError(`line ${line}: not a Kubernetes object: ${JSON.stringify(value)?.slice(0, 100)}`);
   }
   const { items } = value as { items?: unknown };
   if (value.kind?.endsWith("List") !== true || !Array.isArray(items)) return [value];
-  return items.flatMap((item) => opened(item, line));
+  return items.flatMap((item) => flattenLists(item, line));
 }
 
 function isObject(value: unknown): value is KubeObject {

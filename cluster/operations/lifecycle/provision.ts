@@ -47,8 +47,8 @@ import {
 import { writeIdentities } from "../../host/pki/mod.ts";
 
 /**
- * The request of `up`: the values of `options.ts`, and those whose shape differs from their flags. {@linkcode
- * provision} checks their ranges.
+ * The input of `up`: the options of `options.ts`, plus those whose type differs from their flag's. {@linkcode
+ * provision} validates it.
  */
 export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | "workerNames" | "federation"> {
   readonly name: string;
@@ -58,22 +58,22 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly hollowNodes: number;
   readonly timers: TimerProfile;
   readonly port: number | undefined;
-  /** A real etcd in the place of our own members. */
+  /** An external etcd to use instead of the built-in store. */
   readonly store?: ExternalStoreRequest;
-  /** For benchmarks: the caller posts Node objects that no kubelet stands behind, and nobody judges them. */
+  /** For benchmarks: disables node health checks, because the caller creates Nodes that have no kubelet. */
   readonly bareNodes?: boolean;
-  /** Absent: those that clusters of its runtime usually have. */
+  /** Defaults to the standard add-ons for the runtime. */
   readonly addOns?: readonly AddOn[] | undefined;
-  /** Beside those. */
+  /** Add-ons to enable in addition to `addOns`. */
   readonly moreAddOns?: readonly AddOn[] | undefined;
-  /** Absent: the best that works here. */
+  /** Defaults to the best mode that works on this machine. */
   readonly proxyMode?: ProxyMode | undefined;
   readonly apiServer?: ApiServerRequest;
   readonly schedulerProfiles?: ClusterSpec["schedulerProfiles"];
-  /** Test-only: what is wrong with the store. */
+  /** A deliberate store bug, for tests only. */
   readonly bug?: StoreBug | undefined;
   readonly losesPageCache?: boolean;
-  /** Only the store's members: for experiments on the store alone. */
+  /** Runs only the store's members, for experiments on the store alone. */
   readonly storeOnly?: boolean;
   readonly storeOptions?: StoreRequest;
   readonly ports?: readonly PortMapping[];
@@ -85,7 +85,7 @@ function between(what: string, value: number, low: number, high: number): void {
   }
 }
 
-/** @param prefix `--` where they were said by flags @throws CliError for counts that no cluster can have */
+/** Validates the counts. @param prefix `--` if they came from flags @throws CliError */
 export function checkCounts(
   { controlPlanes, workers, hollowNodes }: Pick<ClusterSpec, "controlPlanes" | "workers" | "hollowNodes">,
   prefix = "",
@@ -176,10 +176,10 @@ async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice>
   return { ...choice, isRootless: isRootless && runtimeOf(choice).managesContainers };
 }
 
-/** Where containerd and CRI-O listen, as Kubernetes looks for them. */
+/** The default sockets of CRI runtimes, in the order that Kubernetes probes them. */
 const criSockets = ["/run/containerd/containerd.sock", "/run/crio/crio.sock", "/run/cri-dockerd.sock"];
 
-/** @throws CliError when none is there */
+/** Returns the address of the CRI socket. @throws CliError if there is none */
 export async function findCriAddress(wanted: string | undefined): Promise<string> {
   const isSocket = (path: string) => Deno.stat(path).then((info) => info.isSocket === true, () => false);
   const candidates = wanted === undefined ? criSockets : [wanted.replace(/^unix:(\/\/)?/, "")];
@@ -189,10 +189,10 @@ export async function findCriAddress(wanted: string | undefined): Promise<string
   });
 }
 
-/** Where distributions and Kubernetes's own packages put CNI plug-ins. */
+/** The directories in which distributions and Kubernetes's packages install CNI plugins. */
 const cniDirectories = ["/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"];
 
-/** @throws CliError naming the file, and what is wrong with it */
+/** Validates the CNI options and configuration. @throws CliError naming the invalid file */
 async function findCni(
   { cniConfDir, cniBinDir }: Pick<UpRequest, "cniConfDir" | "cniBinDir">,
   { runtime, isRootless }: Pick<RuntimeChoice, "runtime" | "isRootless">,
@@ -219,7 +219,7 @@ async function findCni(
   return cni;
 }
 
-/** Checks the request, and only then fills the data directory of a new cluster: addresses, certificates, spec. */
+/** Validates the request, then writes a new cluster's addresses, certificates and spec to its directory. */
 export async function provision(request: UpRequest, claims: Claims): Promise<ClusterSpec> {
   checkRequest(request);
   const cloud = readCloudRequest(request);
@@ -307,7 +307,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     await Deno.writeTextFile(`${directory}/${layout.config}/${file}`, text, { mode: 0o600 });
   }
   await writeSpec(directory, spec);
-  // Together: the firewall's trial mostly waits for the kernel. Both end before a failure has the directory removed.
+  // Run both concurrently, as the firewall test mostly waits. Both must settle before a failure removes the directory.
   const steps = [withBestProxyMode(spec, choice.hasNftables), writeIdentities(spec)] as const;
   await Promise.allSettled(steps);
   return (await Promise.all(steps))[0];

@@ -20,25 +20,25 @@ export type Progress =
 
 export interface BringUpOptions {
   readonly waitMs: number;
-  /** For a new cluster: keep what was made when it fails. An existing cluster is always kept. */
+  /** Keeps a new cluster that fails to start. An existing cluster is always kept. */
   readonly retain?: boolean;
-  /** For a new cluster: its standby schedulers and controller managers start after it is ready, and nobody waits for them. */
+  /** Starts a new cluster's standby schedulers and controller managers in the background, after it is ready. */
   readonly defersStandbys?: boolean;
   readonly onProgress: (progress: Progress) => void;
 }
 
 const pollMs = 25;
-/** A component that died this often before all were ready will not recover by itself. */
+/** A component that restarts this often during startup is considered broken. */
 const restartsMax = 6;
 
-/** Tells as each component and then the nodes become ready; throws when that takes too long. */
+/** Waits for the components and then the nodes to become ready, reporting progress. Throws on timeout. */
 export async function waitReady(
   spec: ClusterSpec,
   startedAt: number,
   options: BringUpOptions,
   platform: Platform,
 ): Promise<void> {
-  // From now: a first start may have spent long on downloads, which have a deadline of their own.
+  // The deadline starts now, because a first start's downloads have their own.
   const deadline = performance.now() + options.waitMs;
   await waitForComponents(spec, startedAt, deadline, options, platform);
   if (spec.storeOnly === true) return;
@@ -52,7 +52,7 @@ export async function waitReady(
   const isUsable = await poll(platform, { timeoutMs: deadline - performance.now(), intervalMs: pollMs }, async () => {
     const list = await client.list<Node>(nodeResource).catch(() => null);
     ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
-    // Without it no pod can be created: the first command after `up` may be `kubectl run`.
+    // Also wait for the default ServiceAccount, without which an immediate `kubectl run` would fail.
     return ready >= wanted &&
       (joined !== undefined || !isControllerEnabled("serviceaccount", spec.controllers) ||
         await client.get(serviceAccounts, "default", "default").catch(() => null));
@@ -102,10 +102,10 @@ async function waitForComponents(
   }
 }
 
-/** A member that refuses its data will do so again. Waits until each has tried, because the repair depends on how many do. */
+/** Fails early if members reject their data. It waits for all to try, because the repair depends on how many fail. */
 async function requireUsableMembers(spec: ClusterSpec, components: readonly ComponentStatus[]): Promise<void> {
   const members = components.filter((each) => spec.allInOne === true || definitionOf(each).isRaftMember);
-  // Two restarts leave the others, which started at the same time, time for their own verdict.
+  // Two restarts give the other members, which started at the same time, time to report too.
   if (!members.some(({ ready, restarts }) => !ready && restarts >= 2)) return;
   const problems = await memberProblems(spec);
   if (problems[0] === undefined) return;

@@ -1,4 +1,4 @@
-/** Objects that tools look for in a local cluster. */
+/** Creates the objects that tools expect to find in a local cluster. */
 import type { ConfigMap, Pod } from "../../../api/gen/types.ts";
 import { configMaps, pods, serviceAccounts } from "../../../api/resources.ts";
 import type { RestClient } from "../../../client/types.ts";
@@ -17,7 +17,7 @@ const componentLabels = {
 
 const image = "sauropod.dev/pause:1";
 
-/** Makes what is missing in a new cluster. */
+/** Creates any of these objects that a new cluster lacks. */
 export async function publishWellKnownObjects(spec: ClusterSpec, client: RestClient): Promise<void> {
   if (spec.registryPort !== undefined) await createIfMissing([configMaps, registryHosting(spec.registryPort)], client);
   if (spec.kindName === undefined) return;
@@ -37,7 +37,7 @@ export async function publishWellKnownObjects(spec: ClusterSpec, client: RestCli
   );
 }
 
-/** KEP-1755. Without `hostFromContainerRuntime`, nodes pull from `host`. */
+/** Returns the ConfigMap of KEP-1755. Without `hostFromContainerRuntime`, nodes pull from `host`. */
 function registryHosting(port: number): ConfigMap {
   return {
     metadata: { name: "local-registry-hosting", namespace: "kube-public" },
@@ -45,7 +45,7 @@ function registryHosting(port: number): ConfigMap {
   };
 }
 
-/** No scheduler takes it, so it costs no container. */
+/** Returns a pod that is never scheduled, and so runs no container. */
 function placeholder(name: string, label: string): Pod {
   const note = "A placeholder for tools that look for kind's system pods. It runs nothing: see sauropod status.";
   return {

@@ -11,7 +11,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { failedError, notReadyError } from "../../system/mod.ts";
 import { algorithm, importKey, type KeyPair, newKey } from "../../host/authority/mod.ts";
 
-const lookMs = 100;
+const pollIntervalMs = 100;
 const issuedWithinMs = 30_000;
 
 /** The two certificates that a kubelet requests, with their signers. */
@@ -25,11 +25,11 @@ export interface NodeCertificateRequest {
   readonly purpose: keyof typeof purposes;
   /** The addresses of a serving certificate. */
   readonly addresses?: readonly string[];
-  /** PKCS#8 PEM of an earlier certificate; absent: a new one is made. */
+  /** The PKCS#8 PEM key to reuse. If omitted, a new one is generated. */
   readonly key?: string;
 }
 
-/** A certificate of a node, for a key that never leaves this machine. @throws {CliError} when nobody signs it in time */
+/** Requests a node certificate with a CSR, so the key stays local. @throws {CliError} if it is not signed in time */
 export async function requestCertificate(
   client: RestClient,
   { node, purpose, addresses = [], key }: NodeCertificateRequest,
@@ -54,18 +54,22 @@ export async function requestCertificate(
       usages: ["digital signature", usage],
     },
   });
-  return { cert: await issued(client, metadata?.name ?? "", time), key: pem };
+  return { cert: await awaitCertificate(client, metadata?.name ?? "", time), key: pem };
 }
 
 async function readKeys(pem: string): Promise<CryptoKeyPair> {
   const privateKey = await importKey(pem);
   const { kty, crv, x, y } = await crypto.subtle.exportKey("jwk", privateKey);
-  const point = { kty, crv, x, y } as JsonWebKey; // an elliptic key has all four
+  const point = { kty, crv, x, y } as JsonWebKey; // An EC key always has these four fields.
   return { privateKey, publicKey: await crypto.subtle.importKey("jwk", point, algorithm, true, ["verify"]) };
 }
 
-async function issued(client: RestClient, name: string, time: Pick<Platform, "clock" | "timers">): Promise<string> {
-  const cert = await poll(time, { timeoutMs: issuedWithinMs, intervalMs: lookMs }, async () => {
+async function awaitCertificate(
+  client: RestClient,
+  name: string,
+  time: Pick<Platform, "clock" | "timers">,
+): Promise<string> {
+  const cert = await poll(time, { timeoutMs: issuedWithinMs, intervalMs: pollIntervalMs }, async () => {
     const { status } = await client.get<CertificateSigningRequest & KubeObject>(certificateSigningRequests, name);
     if (status?.certificate !== undefined) return fromUtf8(decodeBase64(status.certificate) ?? new Uint8Array(0));
     const refusal = status?.conditions?.find(({ type }) => type === "Denied" || type === "Failed");

@@ -2,7 +2,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 import type { ComponentStatus } from "../../host/supervisor/mod.ts";
 
-/** The part of `lifecycle/`'s ClusterControl that this folder needs. The members are described there. */
+/** The subset of ClusterControl that this folder needs. Its members are documented there. */
 export interface MachineControl {
   readonly platform: Platform;
   readonly directory: string;

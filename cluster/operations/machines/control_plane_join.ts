@@ -1,6 +1,4 @@
-/**
- * This module has the steps of `join --control-plane` beyond a worker's join. The membership controller does the rest.
- */
+/** The steps that `join --control-plane` adds to a worker's join. The membership controller does the rest. */
 import { must } from "../../../base/assert.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { poll } from "../../../platform/async/mod.ts";
@@ -27,11 +25,11 @@ import { closedPorts } from "./survey.ts";
 export type Candidate = Pick<RosterMachine, "name" | "address">;
 
 const pollMs = 200;
-/** For the other machines to connect to one whose components are ready. A new leader of `machines` may be needed first. */
+/** How long other machines may take to connect to this one. It allows for a new `machines` leader election. */
 const reachedWithinMs = 20_000;
 const memberPortsMax = 20;
 
-/** The first port of a pair at which a new member of this machine can listen. @throws CliError */
+/** Returns the first of two consecutive free ports for a new local member. @throws CliError */
 export function freeMemberPort(address: string, taken: readonly number[]): number {
   for (let port = firstMemberPort; port < firstMemberPort + memberPortsMax; port += 2) {
     if ([port, port + 1].every((each) => !taken.includes(each) && isFree(address, each))) return port;
@@ -42,12 +40,12 @@ export function freeMemberPort(address: string, taken: readonly number[]): numbe
   );
 }
 
-/** An earlier join of the same machine, which was interrupted or has been given up. */
+/** Returns whether the entry is from an interrupted or abandoned join of the same machine. */
 function isLeftover(machine: RosterMachine, { name, address }: Candidate): boolean {
   return machine.state !== "ready" && machine.name === name && machine.address === address;
 }
 
-/** Everything that can be refused before anything is changed. @throws CliError */
+/** Runs all preflight checks for a control-plane join, without changing anything. @throws CliError */
 export async function requireAdmissible(
   roster: MachineRoster,
   candidate: Candidate,
@@ -70,7 +68,7 @@ export async function requireAdmissible(
   }));
 }
 
-/** The number for the candidate's apiserver. @throws CliError if the roster has no place for it */
+/** Returns a free control-plane number. @throws CliError if the candidate is a duplicate or the roster is full */
 function freeControlPlane({ machines, nextMember }: MachineRoster, { name, address }: Candidate): number {
   const same = machines.find((each) => each.name === name || each.address === address);
   if (same !== undefined) {
@@ -86,14 +84,14 @@ function freeControlPlane({ machines, nextMember }: MachineRoster, { name, addre
   return number;
 }
 
-/** An administrator's certificate, before this machine has any files. */
+/** Issues an administrator's certificate in memory, before this machine has any files. */
 export async function issueAdmin({ files }: SharedKeys): Promise<{ cert: string; key: string }> {
   const { loadAuthority } = await import("../../host/authority/mod.ts");
   const authority = await loadAuthority({ cert: files["pki/ca.crt"] ?? "", key: files["pki/ca.key"] ?? "" });
   return await authority.issue({ commonName: "kubernetes-admin", organizations: ["system:masters"], usage: "client" });
 }
 
-/** Lists the machine as joining. Unless {@linkcode finishJoin} follows by its deadline, the cluster drops it again. */
+/** Adds the machine to the roster as joining. It is dropped unless {@linkcode finishJoin} runs before its deadline. */
 export async function enterRoster(
   admin: RestClient,
   entry: Candidate & Pick<RosterMachine, "id" | "apiPort">,
@@ -111,7 +109,7 @@ export async function enterRoster(
         controlPlanes: [freeControlPlane(roster, entry)],
         members: [{ number: roster.nextMember, port }],
         state: "joining",
-        // The components, and then the store's copy, may each take this long.
+        // Allow `waitMs` for the components to start, and again for the store member to catch up.
         deadline: platform.clock.now() - clockAheadMs + 2 * waitMs,
         version: ownVersions.sauropod,
         // The caller installs these keys before an apiserver starts.
@@ -125,7 +123,7 @@ export async function enterRoster(
   throw notReadyError(`The cluster has not yet dropped the earlier join of ${entry.name}`, { hint: "try again" });
 }
 
-/** Has the cluster drop a machine whose join has not finished. */
+/** Marks an unfinished join as leaving, so that the cluster drops the machine. */
 export async function withdraw(admin: RestClient, id: string): Promise<Published> {
   return await changeRoster(admin, ({ roster }) => {
     const isJoining = ownMachine({ roster, machineId: id })?.state === "joining";
@@ -133,7 +131,7 @@ export async function withdraw(admin: RestClient, id: string): Promise<Published
   });
 }
 
-/** Commits the join, once the other machines have reached this one. From then on it may vote. @throws CliError */
+/** Commits the join once the other machines have reached this one, which makes it eligible to vote. @throws CliError */
 export async function finishJoin(spec: ClusterSpec, waitMs: number, platform: Platform): Promise<void> {
   const { id, name, address, ...machine } = must(ownMachine(spec), "the machine is in the roster");
   const client = adminClient(spec, platform);

@@ -22,16 +22,16 @@ export interface PodRoutes {
   /** Adds the route. @param joinedFrom this machine's address, if it has joined @returns why that is impossible, or null on success */
   open(neighbour: Neighbour, joinedFrom: string | undefined): Promise<string | null>;
   close(neighbour: Neighbour): Promise<void>;
-  /** Addresses and ranges from which connections to pods may come from now on. */
+  /** Sets the addresses and ranges that may connect to pods. */
   admit(peers: readonly string[]): Promise<void>;
 }
 
 export interface MachineControllerConfig {
   readonly identity: MachineIdentity;
   readonly routes: PodRoutes;
-  /** No kubelet gets a certificate for one of these, with which it could pose as the API. */
+  /** The API's names. Kubelet certificates for them are never approved, to prevent impersonation. */
   readonly apiNames: readonly string[];
-  /** Whether this machine admits others now. Absent on a worker, which never does. */
+  /** Returns whether this machine currently admits others. Absent on a worker, which never does. */
   readonly isLeader?: () => boolean;
   /** Sets the detail that `cluster status` shows. */
   readonly report: (detail: string) => void;
@@ -42,7 +42,7 @@ type ControllerDeps = Pick<Platform, "clock" | "timers" | "random" | "log"> & {
   readonly certificates: Pick<Certificates, "readRequest">;
 };
 
-/** Network managers take foreign routes away, and nobody tells. */
+/** How often routes are reconciled, because network managers silently delete routes they do not own. */
 const renewMs = 10_000;
 const retryMs = 1_000;
 
@@ -58,25 +58,25 @@ export function startMachineController(
   const nodes = createInformer<Node & KubeObject>(client, nodeResource, {}, deps);
   const requests = createInformer<CertificateSigningRequest & KubeObject>(client, certificateSigningRequests, {}, deps);
   let open = new Map<string, Neighbour>();
-  /** Null: whatever an earlier run has left. */
+  /** The peers last allowed, or null if unknown because a previous run set them. */
   let admitted: string | null = null;
   let timer: Timer | null = null;
   let working: Promise<void> = Promise.resolve();
   let isStopped = false;
 
-  async function settle(): Promise<void> {
+  async function reconcile(): Promise<void> {
     const { assignments, leaving, neighbours } = planMachines(nodes.list(), identity);
     const failures: unknown[] = [];
-    // A Node or a request that cannot be handled must not keep the others waiting.
-    const confined = (work: Promise<unknown>) => work.catch((error) => void failures.push(error));
+    // Collect errors, so that one bad Node or CSR does not block the others.
+    const collectError = (work: Promise<unknown>) => work.catch((error) => void failures.push(error));
     if (isLeader?.()) {
-      for (const assignment of assignments) await confined(assign(assignment));
+      for (const assignment of assignments) await collectError(assign(assignment));
       for (const node of leaving) {
-        await confined(client.delete(nodeResource, node).then(() => log.info("a machine has left", { node })));
+        await collectError(client.delete(nodeResource, node).then(() => log.info("a machine has left", { node })));
       }
-      for (const request of requests.list()) await confined(judge(request));
+      for (const request of requests.list()) await collectError(reviewServingRequest(request));
     }
-    await connect(neighbours, confined);
+    await connect(neighbours, collectError);
     if (failures.length > 0) throw failures[0];
   }
 
@@ -87,13 +87,13 @@ export function startMachineController(
 
   async function connect(
     neighbours: readonly Neighbour[],
-    confined: (work: Promise<unknown>) => Promise<unknown>,
+    collectError: (work: Promise<unknown>) => Promise<unknown>,
   ): Promise<void> {
     const wanted = new Map(neighbours.map((each) => [`${each.podCidr} ${each.machine}`, each]));
     const peers = [...new Set(neighbours.flatMap(({ machine, podCidr }) => [`${machine}/32`, podCidr]))];
     if (peers.join() !== admitted) await routes.admit(peers);
     admitted = peers.join();
-    for (const [key, neighbour] of open) if (!wanted.has(key)) await confined(routes.close(neighbour));
+    for (const [key, neighbour] of open) if (!wanted.has(key)) await collectError(routes.close(neighbour));
     open = wanted;
     const problems: string[] = [];
     const joinedFrom = nodes.get(identity.joinedAs ?? "")?.metadata?.annotations?.[machineAnnotation];
@@ -106,8 +106,10 @@ export function startMachineController(
     report([count, ...problems].join("; "));
   }
 
-  /** Upstream leaves it to people whether a kubelet may serve under a name. Here its address says: we have given it. */
-  async function judge(request: Readonly<CertificateSigningRequest & KubeObject>): Promise<void> {
+  /**
+   * Approves a kubelet-serving CSR for the node's own name and assigned address. Upstream leaves this to an operator.
+   */
+  async function reviewServingRequest(request: Readonly<CertificateSigningRequest & KubeObject>): Promise<void> {
     const { spec, status, metadata } = request;
     if (spec.signerName !== "kubernetes.io/kubelet-serving" || (status?.conditions ?? []).length > 0) return;
     const username = spec.username ?? "";
@@ -123,12 +125,12 @@ export function startMachineController(
     await client.patch(certificateSigningRequests, target, "merge", { status: { conditions: [approved] } });
   }
 
-  /** One after the other; changes that come meanwhile are seen by the next. */
+  /** Schedules a reconciliation. Runs are serialized, and the next one picks up changes made in the meantime. */
   function wake(afterMs = 0): void {
     if (isStopped) return;
     timer?.cancel();
     timer = timers.schedule(afterMs, () => {
-      working = working.then(settle).then(() => wake(renewMs), (error) => {
+      working = working.then(reconcile).then(() => wake(renewMs), (error) => {
         log.warn("cannot reconcile the cluster's machines, retrying", { error: String(error) });
         wake(retryMs);
       });
@@ -140,7 +142,7 @@ export function startMachineController(
   }
 
   async function start(): Promise<void> {
-    const updated = (old: Readonly<Node>, now: Readonly<Node>) => isOfInterest(old, now) && changed();
+    const updated = (old: Readonly<Node>, now: Readonly<Node>) => isRelevantUpdate(old, now) && changed();
     nodes.subscribe({ added: changed, updated, deleted: changed });
     nodes.start();
     if (isLeader !== undefined) {
@@ -165,8 +167,8 @@ export function startMachineController(
   };
 }
 
-/** Heartbeats come every few seconds, from every node. */
-function isOfInterest(old: Readonly<Node>, now: Readonly<Node>): boolean {
+/** Ignores the frequent heartbeat updates, by comparing only annotations and the pod CIDR. */
+function isRelevantUpdate(old: Readonly<Node>, now: Readonly<Node>): boolean {
   const [before, after] = [old, now].map(({ metadata, spec }) =>
     JSON.stringify([metadata?.annotations, spec?.podCIDR])
   );

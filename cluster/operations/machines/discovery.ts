@@ -9,27 +9,26 @@ import type { BootstrapToken } from "./token.ts";
 import { clusterInfoPath } from "./join_objects.ts";
 
 /**
- * How a machine comes to trust a cluster of which it knows an address, a token and its authority's hash: kubeadm's way.
- * What anybody could have answered counts only when it is signed with the token and has that hash; the token itself is
- * shown to nobody before.
+ * Implements kubeadm's token discovery. The unauthenticated cluster-info is trusted only if it is signed with the token
+ * and its CA matches the given hash. The token is not sent before then.
  */
 
 export interface JoinTarget {
-  /** `192.168.1.5:6443` */
+  /** The API address, such as `192.168.1.5:6443`. */
   readonly server: string;
   readonly token: BootstrapToken;
-  /** `sha256:...`: one of these. */
+  /** The accepted CA hashes, each as `sha256:...`. */
   readonly hashes: readonly string[];
 }
 
-/** A token that was just made is signed with some milliseconds later. */
+/** A new token's signature appears after a short delay. */
 const signedWithinMs = 5_000;
-const lookMs = 200;
-const answerMs = 10_000;
+const pollIntervalMs = 200;
+const responseTimeoutMs = 10_000;
 export const signaturePrefix = "jws-kubeconfig-";
 
 export interface Discovered {
-  /** The authority by which the cluster's servers are known, PEM. */
+  /** The cluster's CA certificate, in PEM. */
   readonly ca: string;
   /** The offset of this machine's clock from the cluster's, accurate to a second. */
   readonly clockAheadMs: number;
@@ -40,7 +39,7 @@ export async function discoverAuthority(
   { server, token, hashes }: JoinTarget,
   deps: Pick<Platform, "clock" | "timers"> & { readonly callHttps: CallHttps },
 ): Promise<Discovered> {
-  const signed = await poll(deps, { timeoutMs: signedWithinMs, intervalMs: lookMs }, async () => {
+  const signed = await poll(deps, { timeoutMs: signedWithinMs, intervalMs: pollIntervalMs }, async () => {
     const { info, date } = await readClusterInfo(server, deps.callHttps);
     const data = dig(info, "data");
     const clockAheadMs = deps.clock.now() - Date.parse(date) || 0;
@@ -59,7 +58,7 @@ async function readClusterInfo(server: string, callHttps: CallHttps): Promise<{ 
     headers: [["accept", "application/json"]],
     body: null,
     insecure: true,
-    signal: AbortSignal.timeout(answerMs),
+    signal: AbortSignal.timeout(responseTimeoutMs),
   }).catch((cause) => {
     throw notReadyError(`No cluster answers at ${server}: ${errorMessage(cause)}`, {
       hint: "the cluster must be created with up --listen ADDRESS; also check for a firewall",

@@ -29,7 +29,7 @@ const controlPlanePeriodMs = 1_000;
 const workerPeriodMs = 2_000;
 const responseMs = 2_000;
 
-/** The spec after it has taken over what the cluster publishes, unless that is no news. */
+/** Returns the spec with the published roster and settings applied, or unchanged if they are not newer. */
 export function withRoster(spec: ClusterSpec, { roster, settings }: Published): ClusterSpec {
   if (spec.isRemoved || settings.clusterId !== spec.clusterId || !isNewer(roster, spec.roster)) return spec;
   const state = ownMachine({ ...spec, roster })?.state;
@@ -39,7 +39,7 @@ export function withRoster(spec: ClusterSpec, { roster, settings }: Published): 
   return { ...withSettings(spec, settings), version: 2, ...withAddressChanges(roster, spec) };
 }
 
-/** Gives the members that `after` adds on this machine their certificates, and lets them begin without a log. */
+/** Issues certificates for the local members that `after` adds, and allows them to start without a log. */
 export async function prepareMembers(control: MachineControl, known: readonly number[], after: ClusterSpec) {
   const added = storeMembers(after).filter((number) => !known.includes(number));
   if (added.length > 0) await control.issueCertificates(after);
@@ -48,7 +48,7 @@ export async function prepareMembers(control: MachineControl, known: readonly nu
   }
 }
 
-/** Writes what the cluster publishes into the spec. @returns whether that was news */
+/** Writes the published roster and settings into the spec. @returns whether the spec changed */
 export async function adoptRoster(control: MachineControl, published: Published): Promise<boolean> {
   const before = await control.readSpec();
   const after = withRoster(before, published);
@@ -72,14 +72,14 @@ export async function changeSettings(
   );
 }
 
-/** Where this machine can ask for the roster: `ADDRESS:PORT` of each control-plane machine that it knows. */
+/** Returns the `ADDRESS:PORT` of each known control-plane machine, from which the roster can be read. */
 export function serversOf({ roster, joined }: ClusterSpec): string[] {
   return roster?.machines.map(serverOf) ?? (joined === undefined ? [] : [joined.server]);
 }
 
 /**
- * Returns the roster that a machine publishes, if that lists the machine itself: a store that was restored elsewhere
- * may hold a roster of others.
+ * Returns the roster that a server publishes, or null if it does not list that server, as with a store restored
+ * elsewhere.
  */
 export async function rosterAt(server: string, client: RestClient): Promise<Published | null> {
   const published = await readRoster(client);
@@ -104,15 +104,15 @@ export async function refreshRoster(control: MachineControl): Promise<boolean> {
 }
 
 /**
- * Asks every control-plane machine in turn, and not just one apiserver: after a `recover`, the machines that were left
- * behind may have a quorum and an old roster of their own.
+ * Polls every control-plane machine for roster changes until stopped. One is not enough, because after `recover` the
+ * abandoned machines may still have a quorum and serve an old roster.
  */
 export async function followRoster(control: MachineControl, stopped: AbortSignal): Promise<void> {
   const { platform } = control;
   const clients = new Map<string, RestClient & Disposable>();
   const asking = new Set<string>();
   const changes = new Mutex();
-  // An earlier process may have ended between writing the spec and telling the supervisor.
+  // A previous process may have exited between writing the spec and reloading the supervisor.
   let isReloadDue = true;
 
   async function follow(server: string, client: RestClient): Promise<void> {
@@ -131,14 +131,14 @@ export async function followRoster(control: MachineControl, stopped: AbortSignal
   let followKeys: ((client: RestClient) => Promise<void>) | undefined;
   let publishing: Promise<void> | null = null;
 
-  /** Does what the cluster waits for from this machine: it publishes a new address, and takes over new keys. */
+  /** Publishes this machine's new address and adopts new encryption keys, if either is pending. */
   async function publishOwnState(spec: ClusterSpec): Promise<void> {
     const needsKeys = spec.machineId !== undefined &&
       ownMachine(spec)?.keyGeneration !== spec.encryptionKeys?.generation;
     if (!needsKeys && !isPublishing(spec)) return;
     using client = directClient(serversOf(spec), { tls: adminTls(spec), requestTimeoutMs: responseMs }, platform);
     await publishAddress(control, client);
-    // Loaded when needed: few clusters ever rotate a key.
+    // Imported lazily, because few clusters ever rotate a key.
     if (needsKeys) await (followKeys ??= (await import("./key_distribution.ts")).keyFollower(control))(client);
   }
 
@@ -163,7 +163,7 @@ export async function followRoster(control: MachineControl, stopped: AbortSignal
   }
 }
 
-/** A worker's balancer that an upgrade has left running may be of a version that knows only the first machine. */
+/** Restarts a worker's pre-upgrade balancer, whose version may support only the first machine. */
 async function replaceOldBalancer(control: MachineControl): Promise<void> {
   if (!isWorkerOnly(await control.readSpec())) return;
   const balancer = (await control.status()).components.find(({ kind }) => kind === "balancer");

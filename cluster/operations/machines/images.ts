@@ -1,4 +1,4 @@
-/** Images that were built or loaded on one machine, for the kubelets of the others. */
+/** Shares images that were built or loaded on one machine with the other machines' kubelets. */
 import type { Node } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
 import { fullName, fullRepository, parseImage } from "../../../base/image_name.ts";
@@ -10,14 +10,16 @@ import { abortAfter } from "../../../platform/async/mod.ts";
 import type { HttpClient, Timers } from "../../../platform/mod.ts";
 import { imageOrigins, type ImageSources } from "./node_origins.ts";
 
-/** With `?name=IMAGE` it says the image's ID and when it was stored; with `&archive` too, it sends the image. */
+/** `?name=IMAGE` returns the image's ID and creation time. Adding `&archive` returns the image itself. */
 export const imagesPath = "/machine/images";
 
-/** How long another machine may take to say whether it has an image, and how long a transfer may stall. */
+/** The timeouts for an image lookup on another machine, and for a stalled transfer. */
 const lookupMs = 3_000;
 const stallMs = 30_000;
 
-/** Null for an image from a registry too: to pass that on would bypass the registry's access control. */
+/**
+ * Finds a locally built or loaded image. Pulled images are excluded, so as not to bypass the registry's access control.
+ */
 async function findLocalImage(images: Pick<ImageStore, "find">, reference: string): Promise<StoredImage | null> {
   const parsed = parseImage(reference);
   if (parsed === null) return null;
@@ -48,7 +50,7 @@ export interface ImageCopierParts {
 interface Offer {
   readonly id: string;
   readonly createdAtMs: number;
-  /** Absent: it is this machine's own. */
+  /** Absent if the image is local. */
   readonly url?: string;
 }
 
@@ -84,7 +86,7 @@ export function createImageCopier({ images, client, connect, timers, sources }: 
   }
 
   async function copy(name: string, from: Parameters<CopyImage>[1]): Promise<boolean> {
-    // Nodes may list each other only once a machine has joined.
+    // Nodes are authorized to list each other only after a machine has joined.
     const all = await client.list<Node>(nodes).then(({ items }) => items, () => []);
     const urls = imageOrigins(all, from, sources())
       .map((origin) => `${origin}${imagesPath}?${new URLSearchParams({ name })}`);

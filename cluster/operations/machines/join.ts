@@ -34,19 +34,18 @@ export interface JoinRequest extends JoinTarget {
   /** The cluster's name on this machine. */
   readonly name: string;
   readonly nodeName: string;
-  /** With it, the machine also gets a control plane. */
+  /** If set, the machine joins as a control plane. */
   readonly certificateKey?: string | undefined;
 }
 
-/** Control planes issue certificates and tokens for each other, and compare deadlines. */
+/** The allowed clock skew between control planes, which accept each other's certificates, tokens and deadlines. */
 const controlPlaneSkewMs = 60_000;
 /** Certificates of earlier versions are backdated by this much. */
 const workerSkewMs = 300_000;
 
 /**
- * Makes this machine a worker's: certificates by request, a range for its pods, and a directory from which the worker's
- * processes are started like any cluster's. With a certificate key it also gets the cluster's keys, and a place in the
- * roster. @throws {CliError}
+ * Prepares this machine as a worker: requests its certificates and pod CIDR, and writes its cluster directory. With a
+ * certificate key, it also fetches the cluster's keys and enters the roster. @throws {CliError}
  */
 export async function provisionJoined(
   request: JoinRequest,
@@ -61,15 +60,15 @@ export async function provisionJoined(
   const discovered = await discoverAuthority(request, { ...platform, callHttps });
   const { ca } = discovered;
   if (certificateKey !== undefined) requireClockWithin(controlPlaneSkewMs, discovered);
-  using guest = directClient([server], { tls: { ca }, token: tokenText(token) }, platform);
-  const shared = await readSharedSpec(guest, request).catch((error) => {
+  using tokenClient = directClient([server], { tls: { ca }, token: tokenText(token) }, platform);
+  const shared = await readSharedSpec(tokenClient, request).catch((error) => {
     requireClockWithin(workerSkewMs, discovered);
     throw error;
   });
   requireFixedAddress(server, shared);
-  const keys = certificateKey === undefined ? null : await fetchKeys(guest, token, certificateKey);
-  // A cluster of an earlier version does not let the token read it.
-  let published = await rosterAt(server, guest).catch((error) =>
+  const keys = certificateKey === undefined ? null : await fetchKeys(tokenClient, token, certificateKey);
+  // Older clusters do not allow the token to read the roster.
+  let published = await rosterAt(server, tokenClient).catch((error) =>
     error instanceof ApiError && error.code === 403 ? null : Promise.reject(error)
   );
   const address = await ownAddress(server);
@@ -78,7 +77,7 @@ export async function provisionJoined(
   else if (published === null) throw notReadyError(`The machine at ${server} is not in its cluster's list of machines`);
   else await requireAdmissible(published.roster, candidate, platform);
   if (keys !== null) requireHoldable(published?.settings.virtualIp, server, address);
-  await requireFreeName(guest, nodeName);
+  await requireFreeName(tokenClient, nodeName);
 
   const directory = await claims.directory();
   const wanted = [clusterCidr(shared), ...shared.serviceCidr === undefined ? [] : [shared.serviceCidr]];
@@ -105,7 +104,7 @@ export async function provisionJoined(
     const { schedulerProfiles } = keys;
     controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
   }
-  const number = await registerNode({ ...candidate, server, ca, directory }, guest, platform);
+  const number = await registerNode({ ...candidate, server, ca, directory }, tokenClient, platform);
   const own = {
     ...joinedSpec(shared, { name, port, joined: { node: nodeName, number, server, address } }),
     ...controlPlane,
@@ -113,20 +112,20 @@ export async function provisionJoined(
   const spec = published === null ? own : withRoster(own, published);
   await prepareMembers(control, [], spec);
   await writeSpec(directory, spec);
-  onFailure.move(); // From here on, removing the directory tells the cluster.
+  onFailure.move(); // From here on, removing the directory also deregisters the machine.
   return await withBestProxyMode(spec, hasNftables);
 }
 
 /** Creates the Node, and gets its certificates. @returns the worker's number */
 async function registerNode(
   { name: node, address, server, ca, directory }: Candidate & Record<"server" | "ca" | "directory", string>,
-  guest: RestClient,
+  tokenClient: RestClient,
   platform: Platform,
 ): Promise<number> {
   const write = (file: string, text: string) => writeTextAtomic(`${directory}/${layout.pki}/${file}`, text);
-  // Loaded here: no other verb needs to ask for certificates.
+  // Imported lazily, because no other command requests certificates.
   const { requestCertificate } = await import("./certificates.ts");
-  const own = await requestCertificate(guest, { node, purpose: "client" }, platform);
+  const own = await requestCertificate(tokenClient, { node, purpose: "client" }, platform);
   // The machine's proxy uses the node's identity.
   for (const file of [node, "proxy"]) {
     await write(`${file}.crt`, own.cert);
@@ -143,13 +142,13 @@ async function registerNode(
     await write(`${node}-serving.key`, serving.key);
     return workerNumberOf(podCidr);
   } catch (error) {
-    // Else the next try would find its own name taken.
+    // Otherwise a retry would find the name taken.
     await announceLeaving(client, { name: node, address }).catch(() => {});
     throw error;
   }
 }
 
-/** The same port on every machine, where that is free, so that one name or address can lead to any of them. */
+/** Prefers the cluster's API port, so that one DNS name or virtual IP can point to any machine. */
 function apiPortLike(server: string, address: string): number {
   return freePortOf(server, address) ?? pickPort(undefined);
 }
@@ -159,7 +158,10 @@ function freePortOf(server: string, address: string): number | null {
   return isFree(address, port) && isFree("127.0.0.1", port) ? port : null;
 }
 
-/** Routes to the first machine's pods would follow the virtual IP, and a roster counts only from a machine that it lists. */
+/**
+ * Rejects joining through the virtual IP. Pod routes would follow it, and rosters are accepted only from listed
+ * addresses.
+ */
 function requireFixedAddress(server: string, { virtualIp }: SharedSpec): void {
   if (server.split(":")[0] !== virtualIp) return;
   throw usageError(`${virtualIp} is the cluster's virtual IP, and a machine joins at another machine's own address`, {
@@ -167,7 +169,7 @@ function requireFixedAddress(server: string, { virtualIp }: SharedSpec): void {
   });
 }
 
-/** Any control-plane machine may come to hold the virtual IP. */
+/** Checks that this machine can hold the virtual IP, because any control plane may have to. */
 function requireHoldable(virtualIp: string | undefined, server: string, address: string): void {
   if (virtualIp === undefined) return;
   const reason = whyNotHoldable(virtualIp, address) ??
@@ -178,7 +180,7 @@ function requireHoldable(virtualIp: string | undefined, server: string, address:
   });
 }
 
-/** The Node of a control-plane machine that is down is not Ready, and yet its name is not free. */
+/** Rejects the name of a control-plane machine, even one that is down and whose Node is not Ready. */
 function requireNoControlPlane(published: Published | null, name: string): void {
   if (!published?.roster.machines.some((each) => each.name === name && !each.isFirst)) return;
   throw failedError(`The cluster has a control-plane machine ${name} already`, {
@@ -203,10 +205,10 @@ async function requireIsolation(): Promise<RuntimeChoice> {
   return choice;
 }
 
-async function readSharedSpec(guest: RestClient, { server, token }: JoinRequest): Promise<SharedSpec> {
+async function readSharedSpec(tokenClient: RestClient, { server, token }: JoinRequest): Promise<SharedSpec> {
   try {
-    const { data } = await guest.get<ConfigMap & KubeObject>(configMaps, joinConfig.name, joinConfig.namespace);
-    return JSON.parse(data?.["cluster"] ?? ""); // written by the same program on the cluster's machine
+    const { data } = await tokenClient.get<ConfigMap & KubeObject>(configMaps, joinConfig.name, joinConfig.namespace);
+    return JSON.parse(data?.["cluster"] ?? ""); // Sauropod wrote this on the cluster's machine.
   } catch (cause) {
     if (cause instanceof ApiError && cause.code === 401) throw unknownToken(token);
     const hint = "there, deno task cluster token create prepares it";
@@ -218,5 +220,5 @@ async function readSharedSpec(guest: RestClient, { server, token }: JoinRequest)
 async function ownAddress(server: string): Promise<string> {
   const [hostname = "", port = ""] = server.split(":");
   using connection = await Deno.connect({ hostname, port: Number(port) });
-  return (connection.localAddr as Deno.NetAddr).hostname; // a TCP connection's address
+  return (connection.localAddr as Deno.NetAddr).hostname; // A TCP connection's address is always a NetAddr.
 }

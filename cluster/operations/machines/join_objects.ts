@@ -16,10 +16,10 @@ import { joinerGroup } from "./token.ts";
  * @see kubernetes cmd/kubeadm/app/phases/bootstraptoken
  */
 
-/** Read by whoever knows no authority yet. */
+/** The ConfigMap that joining machines read anonymously, before they know the CA. */
 export const clusterInfo = { namespace: "kube-public", name: "cluster-info" } as const;
 export const clusterInfoPath = `/api/v1/namespaces/${clusterInfo.namespace}/configmaps/${clusterInfo.name}`;
-/** Read with a token. */
+/** The ConfigMap that joining machines read with their token. */
 export const joinConfig = { namespace: "kube-system", name: "sauropod-join" } as const;
 const nodesGroup = "system:nodes";
 
@@ -27,7 +27,7 @@ const nodesGroup = "system:nodes";
 export type SharedSpec = ClusterSettings & Pick<ClusterSpec, "controlPlanes">;
 
 export function sharedSpec(spec: SharedSpec): SharedSpec {
-  // Earlier versions join by this too, and know no `network` profile. The roster's settings have it.
+  // Older versions read this too and lack the `network` profile. The roster's settings carry the real value.
   const timers = spec.timers === "network" ? "fast" : spec.timers;
   return { addOns: [], ...settingsOf(spec), timers, controlPlanes: spec.controlPlanes };
 }
@@ -40,7 +40,7 @@ export function joinedSpec(
   return { version: 1, ...sharedSpec(shared), workers: 1, hollowNodes: 0, runtime: "container", ...own };
 }
 
-/** @param kubeconfig of the cluster's address and authority, without a user */
+/** @param kubeconfig holds the cluster's address and CA, but no user */
 export function joinObjects(kubeconfig: string, shared: SharedSpec): (readonly [ResourceInfo, KubeObject])[] {
   const reader = (name: string, { namespace, name: configMap }: { namespace: string; name: string }) => ({
     metadata: { name, namespace },
@@ -71,7 +71,7 @@ export function joinObjects(kubeconfig: string, shared: SharedSpec): (readonly [
       ["kubeadm:kubelet-bootstrap", "system:node-bootstrapper", joinerGroup],
       ["kubeadm:node-autoapprove-bootstrap", `${signing}:nodeclient`, joinerGroup],
       ["kubeadm:node-autoapprove-certificate-rotation", `${signing}:selfnodeclient`, nodesGroup],
-      // Proxies of other machines have no identity but their node's.
+      // Proxies on joined machines authenticate as their node.
       ["sauropod:node-proxier", "system:node-proxier", nodesGroup],
       ["sauropod:node-policies", "system:sauropod:proxy", nodesGroup],
     ] as const).map(([name, role, group]) =>

@@ -1,6 +1,6 @@
 /**
- * Brings a changed EncryptionConfiguration to every control-plane machine. It travels in the cluster's settings, encrypted with
- * a key that is derived from the CA's, and each machine notes in the roster which generation its apiservers use.
+ * Distributes a changed EncryptionConfiguration to all control-plane machines. It is published in the cluster's
+ * settings, encrypted with a key derived from the CA's. Each machine records in the roster which generation it uses.
  */
 import { createHmac } from "node:crypto";
 import { textOfFile } from "../../../base/text_file.ts";
@@ -24,7 +24,7 @@ export async function seal(directory: string, text: string): Promise<string> {
   return await encryptKeys({ files: { [layout.encryption]: text } }, await sealingKey(directory));
 }
 
-/** The published configuration; null if the keys were never rotated. */
+/** Decrypts the published configuration. Returns null if the keys were never rotated. */
 export async function unseal(directory: string, { encryptionKeys }: ClusterSettings): Promise<string | null> {
   if (encryptionKeys === undefined) return null;
   return (await decryptKeys(encryptionKeys.sealed, await sealingKey(directory))).files[layout.encryption] ?? null;
@@ -56,7 +56,7 @@ export function machinesBehind(roster: MachineRoster, { encryptionKeys }: Cluste
   return roster.machines.filter(({ state, keyGeneration = 0 }) => state !== "leaving" && keyGeneration !== generation);
 }
 
-/** Returns the step that a control-plane machine repeats to take over published keys when its turn has come. */
+/** Returns a function, called periodically, that applies the published keys when it is this machine's turn. */
 export function keyFollower(control: MachineControl): (client: RestClient) => Promise<void> {
   let applied: string | null = null;
   return async (client) => {

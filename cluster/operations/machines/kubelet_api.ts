@@ -1,4 +1,4 @@
-/** This module serves a machine's local volumes, and the images that were made there, beside the kubelet's API. */
+/** Serves a machine's local volumes and locally built images alongside the kubelet's API. */
 import type { ImageStore } from "../../../containers/mod.ts";
 import type { LocalVolumes } from "../../../controllers/mod.ts";
 import type { HttpHandler, Timers } from "../../../platform/mod.ts";
@@ -6,7 +6,7 @@ import { imagesPath, serveImages } from "./images.ts";
 
 export interface MachineParts {
   readonly volumes: () => Promise<LocalVolumes>;
-  /** Absent: the runtime has no image store. */
+  /** Undefined if the runtime has no image store. */
   readonly images: Pick<ImageStore, "find" | "save"> | undefined;
   readonly timers: Timers;
 }
@@ -21,7 +21,7 @@ export function createMachineHandler({ volumes, images, timers }: MachineParts):
       return images === undefined ? new Response(null, { status: 404 }) : await serveImages(images, url.searchParams);
     }
     if (peer.commonName !== "system:kube-controller-manager") return new Response("Forbidden", { status: 403 });
-    // Loaded when first needed: most kubelets are never asked.
+    // Imported lazily, because most kubelets never get such a request.
     serveVolumes ??= import("../../../controllers/mod.ts")
       .then(async ({ serveLocalVolumes }) => serveLocalVolumes(await volumes(), timers));
     return await (await serveVolumes)(request);

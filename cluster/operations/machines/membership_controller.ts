@@ -39,22 +39,22 @@ export async function runMembershipController(deps: MembershipDeps, leadership: 
   store.close();
 }
 
-/** False if there is nothing to do. */
+/** Performs one step of the membership plan. Returns false if there is nothing to do. */
 async function takeStep(store: Store, deps: MembershipDeps, leadership: AbortSignal): Promise<boolean> {
-  // In this order, a learner that the roster does not list was dropped from it, and is not one that has just come.
+  // Read the members before the roster, so that an unlisted learner is known to be dropped rather than new.
   const members = await store.membership.list();
   const stored = await publishedRoster(deps.client, deps.currentSpec());
-  // The members above are then those of a store that `recover` has replaced.
+  // With a different epoch, the members above belong to a store that `recover` has replaced.
   if (stored.roster.epoch !== deps.currentSpec().roster?.epoch) return false;
   const named = (isLearner: boolean) =>
     new Set(members.filter((each) => each.isLearner === isLearner).map(({ id }) => id));
   const plan = (up: ReadonlySet<string>) =>
     planMembership(stored.roster, { voters: named(false), learners: named(true), up }, deps.platform.clock.now());
-  // Nearly always there is nothing to do even if all are up, and nobody needs to be asked.
-  const hoped = plan(new Set(members.map(({ id }) => id)));
-  const isSurveyNeeded = hoped.length > 0 && hoped[0]?.action !== "add";
+  // Plan as if all members were up. That usually yields no step, which saves probing them.
+  const optimisticSteps = plan(new Set(members.map(({ id }) => id)));
+  const isSurveyNeeded = optimisticSteps.length > 0 && optimisticSteps[0]?.action !== "add";
   const failures: unknown[] = [];
-  for (const step of isSurveyNeeded ? plan(await findUp(stored.roster, deps)) : hoped.slice(0, 1)) {
+  for (const step of isSurveyNeeded ? plan(await findUp(stored.roster, deps)) : optimisticSteps.slice(0, 1)) {
     if (leadership.aborted) return false;
     if (await perform(step, stored, store, deps).then(() => true, (error) => void failures.push(error))) return true;
   }

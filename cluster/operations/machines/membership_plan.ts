@@ -1,4 +1,4 @@
-/** Decides, without effects, how the store's membership follows the roster. Every step may be repeated or interrupted. */
+/** Pure planning of the steps that bring the store's membership in line with the roster. Every step can be retried. */
 import {
   type MachineRoster,
   publishedMember,
@@ -24,12 +24,12 @@ export type Step =
   /** Deletes a machine's Nodes, and then its entry. */
   | { readonly action: "forget"; readonly machine: RosterMachine };
 
-/** Two voting machines fail twice as often as one, so the others only learn until there are this many. */
+/** Two voting machines fail twice as often as one, so members stay learners until there are this many machines. */
 const votingMachinesMin = 3;
 /** A machine that leaves has this long to stop its kubelets before its Nodes are deleted. */
 const kubeletsStopMs = 3_000;
 
-interface Listed {
+interface RosterEntry {
   readonly id: string;
   readonly machine: RosterMachine;
   readonly member: RosterMember;
@@ -39,7 +39,7 @@ interface Listed {
   readonly isUp: boolean;
 }
 
-function listMembers({ machines }: MachineRoster, { voters, learners, up }: StoreView): Listed[] {
+function listMembers({ machines }: MachineRoster, { voters, learners, up }: StoreView): RosterEntry[] {
   return machines.flatMap((machine) =>
     machine.members.map((member) => {
       const id = storeName(member.number);
@@ -49,22 +49,22 @@ function listMembers({ machines }: MachineRoster, { voters, learners, up }: Stor
   );
 }
 
-/** The steps that are possible now, the most urgent first. Take one, and plan again. @param now in ms since 1970 */
+/** Returns the possible steps, most urgent first. Perform one, then plan again. @param now epoch milliseconds */
 export function planMembership(roster: MachineRoster, view: StoreView, now: number): Step[] {
   const listed = listMembers(roster, view);
   const staying = listed.filter(({ stays }) => stays);
   const leaving = listed.filter(({ stays }) => !stays);
   const hasVoter = staying.some(({ votes }) => votes);
   const due = dueToVote(staying);
-  const strangers = [...view.learners].filter((learner) => !listed.some(({ id }) => id === learner));
-  const useless = leaving.filter(({ votes, learns, isUp }) => learns || (votes && !isUp && hasVoter));
-  // A working voter leaves last, when all that could take its place do vote.
+  const unlistedLearners = [...view.learners].filter((learner) => !listed.some(({ id }) => id === learner));
+  const removableNow = leaving.filter(({ votes, learns, isUp }) => learns || (votes && !isUp && hasVoter));
+  // A healthy voter is removed last, after all its possible replacements have been promoted.
   const replaced = leaving.filter(({ votes, isUp, machine }) =>
     votes && isUp && hasVoter && due.length === 0 && staying.every((each) => each.machine !== machine || each.votes)
   );
   return [
     ...roster.machines.flatMap((machine) => machineSteps(roster, machine, listed, now)),
-    ...[...strangers, ...useless.map(({ id }) => id)].map((id): Step => ({ action: "remove", id })),
+    ...[...unlistedLearners, ...removableNow.map(({ id }) => id)].map((id): Step => ({ action: "remove", id })),
     ...staying.filter(({ votes, learns }) => !votes && !learns)
       .map(({ machine, member }): Step => ({ action: "add", member: publishedMember(machine, member) })),
     ...due.map(({ id }): Step => ({ action: "promote", id })),
@@ -73,7 +73,12 @@ export function planMembership(roster: MachineRoster, view: StoreView, now: numb
   ];
 }
 
-function machineSteps(roster: MachineRoster, machine: RosterMachine, listed: readonly Listed[], now: number): Step[] {
+function machineSteps(
+  roster: MachineRoster,
+  machine: RosterMachine,
+  listed: readonly RosterEntry[],
+  now: number,
+): Step[] {
   const write = (reason: string, fields: Partial<RosterMachine>): Step[] => [
     { action: "write", roster: withMachine(roster, machine.id, fields), reason: `${machine.name} ${reason}` },
   ];
@@ -88,18 +93,18 @@ function machineSteps(roster: MachineRoster, machine: RosterMachine, listed: rea
   return machine.state === "leaving" && own.length === 0 && isLate ? [{ action: "forget", machine }] : [];
 }
 
-function dueToVote(staying: readonly Listed[]): Listed[] {
+function dueToVote(staying: readonly RosterEntry[]): RosterEntry[] {
   const usable = staying.filter(({ isUp, machine }) => isUp && machine.state === "ready");
   const learners = usable.filter(({ learns }) => learns);
   const voting = machinesOf(staying.filter(({ votes }) => votes));
   if (voting.size === 0) return learners.slice(0, 1);
   if (machinesOf(usable).size >= votingMachinesMin) return learners;
-  // The successor of a member that is replaced.
+  // Promote only the successors of members that are being replaced.
   return learners.filter(({ machine }) => voting.has(machine) || machine.members.some(({ isRetired }) => isRetired));
 }
 
-/** The first machine begins with several voters, whose loss would be that of the quorum. */
-function retireSurplus(roster: MachineRoster, staying: readonly Listed[]): Step[] {
+/** Retires all but one voter per machine. The first machine starts with several, so losing it would lose the quorum. */
+function retireSurplus(roster: MachineRoster, staying: readonly RosterEntry[]): Step[] {
   const working = staying.filter(({ votes, isUp }) => votes && isUp);
   if (machinesOf(working).size < votingMachinesMin) return [];
   const surplus = staying.filter((each) => {
@@ -111,11 +116,11 @@ function retireSurplus(roster: MachineRoster, staying: readonly Listed[]): Step[
   return [{ action: "write", roster: retired, reason: "each machine keeps one voter" }];
 }
 
-function machinesOf(members: readonly Listed[]): Set<RosterMachine> {
+function machinesOf(members: readonly RosterEntry[]): Set<RosterMachine> {
   return new Set(members.map(({ machine }) => machine));
 }
 
-/** Why the store could not go on if this machine were taken out of it; null if it could. */
+/** Returns why the store would fail if this machine were removed, or null if it would not. */
 export function whyIndispensable(roster: MachineRoster, view: StoreView, id: string): string | null {
   const rest = listMembers(roster, view).filter(({ stays, machine }) =>
     stays && machine.id !== id && machine.state === "ready"
@@ -128,7 +133,7 @@ export function whyIndispensable(roster: MachineRoster, view: StoreView, id: str
   return `the store would have no quorum, because there is no response from ${names}`;
 }
 
-/** The machines without any one of which a majority of the voters would still be up. */
+/** Returns the machines whose individual loss would leave a majority of voters up. */
 export function dispensableMachines(roster: MachineRoster, view: StoreView): RosterMachine[] {
   const working = listMembers(roster, view).filter(({ votes, isUp }) => votes && isUp);
   return roster.machines.filter((lost) =>

@@ -7,28 +7,30 @@ import { machineAnnotation } from "../../../api/volume_binding.ts";
 export interface MachineIdentity {
   /** The first two bytes of every pod's address: `10.64`. */
   readonly podPrefix: string;
-  /** At which other machines reach the one that the cluster was made on; null: it has left. */
+  /** The address of the machine that created the cluster, or null if it has left. */
   readonly homeAddress: string | null;
   /** The name of this machine's Node if it has joined; null if the cluster was created here. */
   readonly joinedAs: string | null;
 }
 
-/** Another machine's pods, and the way to them. */
+/** A remote node's pod CIDR, and the address of the machine to route it to. */
 export interface Neighbour {
   readonly node: string;
-  /** `10.64.237.0/24` */
+  /** A /24, such as `10.64.237.0/24`. */
   readonly podCidr: string;
   readonly machine: string;
 }
 
 export interface MachinePlan {
-  /** Nodes that have no range yet, and which they are to have. */
+  /** The pod CIDRs to assign to Nodes that have none. */
   readonly assignments: readonly { readonly node: string; readonly podCidr: string }[];
   readonly leaving: readonly string[];
   readonly neighbours: readonly Neighbour[];
 }
 
-/** Joined machines are numbered from here down, workers of the first machine from 1 up; beyond are ranges for tests. */
+/**
+ * Joined machines are numbered down from here, and the first machine's workers up from 1. Higher numbers are for tests.
+ */
 export const highestNumber = 237;
 
 /** Derives from the Nodes which pod CIDRs to allocate, which Nodes to delete, and which routes are needed. */
@@ -48,8 +50,8 @@ export function planMachines(
     const joinedFrom = metadata?.annotations?.[machineAnnotation];
     if (joinedFrom !== undefined && metadata?.annotations?.[leavingAnnotation] !== undefined) leaving.push(node);
     else if (podCidr !== "") {
-      // Simulated nodes' pods have addresses that nobody dials. A worker may create its Node with any range, and a
-      // narrower one, or that of the Services, would draw others' traffic.
+      // Route only to valid node ranges. Simulated pods are never dialed, and a worker could claim a narrower range, or
+      // the Service range, to hijack traffic.
       if (!isNodeRange(podCidr, podPrefix) || node === joinedAs || owners.get(podCidr) !== node) continue;
       const machine = joinedFrom ?? (joinedAs === null ? null : homeAddress);
       if (machine !== null && isMachineAddress(machine, podPrefix)) neighbours.push({ node, podCidr, machine });
@@ -68,7 +70,7 @@ function isNodeRange(podCidr: string, podPrefix: string): boolean {
   return number >= 1 && number <= highestNumber && podCidr === `${podPrefix}.${number}.0/24`;
 }
 
-/** A worker writes its own address, and every machine's firewall and routes take it. */
+/** Validates an address that a worker reported itself, before it goes into every machine's firewall and routes. */
 function isMachineAddress(address: string, podPrefix: string): boolean {
   const firstByte = Number(address.split(".")[0]);
   return isIpv4(address) && ![0, 127].includes(firstByte) && firstByte < 224 && !address.startsWith(`${podPrefix}.`);
@@ -79,7 +81,7 @@ function firstFree(isTaken: (number: number) => boolean): number | null {
   return null;
 }
 
-/** A Node may be created with any range. Each belongs to the oldest Node that has it; null: two are equally old. */
+/** Maps each pod CIDR to the oldest Node that has it, or to null on a tie, because a Node can claim any range. */
 export function rangeOwners(nodes: readonly Readonly<Node>[]): Map<string | undefined, string | null | undefined> {
   const createdAt = (node: Readonly<Node>) => Date.parse(node.metadata?.creationTimestamp ?? "") || 0;
   return new Map(
@@ -91,13 +93,13 @@ export function rangeOwners(nodes: readonly Readonly<Node>[]): Map<string | unde
   );
 }
 
-/** Only a range that this cluster could have given to this Node proves an address. */
+/** Returns whether the Node's pod CIDR is a valid node range that it owns. Only then can its address be trusted. */
 export function hasOwnRange(node: Readonly<Node>, nodes: readonly Readonly<Node>[], podPrefix: string): boolean {
   const podCidr = node.spec?.podCIDR ?? "";
   return isNodeRange(podCidr, podPrefix) && rangeOwners(nodes).get(podCidr) === node.metadata?.name;
 }
 
-/** Whether a kubelet may have the certificate that it wants to serve with: for its own name and its node's address alone. */
+/** Returns whether a kubelet's serving CSR asks only for its own node name and address. */
 export function mayServeAs(
   node: Readonly<Node> | undefined,
   asked: {

@@ -11,31 +11,33 @@ import { machineAnnotation } from "../../../api/volume_binding.ts";
 
 type NodeObject = Node & KubeObject;
 
-/** A machine's own Node, from its first day in the cluster to its last. */
+/** Manages a joined machine's Node, from its creation to its removal. */
 
-const lookMs = 100;
+const pollIntervalMs = 100;
 const madeWithinMs = 5_000;
 const rangeWithinMs = 15_000;
 
-/** As kubeadm has it, a name is free again when its node is not Ready: its machine comes back anew. @throws {CliError} */
+/**
+ * Checks that the name is free. As in kubeadm, a rejoining machine may reuse a NotReady Node's name. @throws {CliError}
+ */
 export async function requireFreeName(client: RestClient, name: string): Promise<void> {
   const node = await client.get<NodeObject>(nodes, name).catch((error) => {
     if (isNotFound(error)) return null;
     throw error;
   });
-  // Workers of the cluster's first machine keep their names, whatever becomes of them.
+  // The names of the first machine's workers are never reusable.
   const hasJoined = node?.metadata?.annotations?.[machineAnnotation] !== undefined;
   if (node === null || (hasJoined && !isReady(node))) return;
   throw failedError(`The cluster has a node named "${name}" already`, { hint: "choose another with --node-name" });
 }
 
-/** @param address of this machine, for the others */
+/** Creates this machine's Node, or takes over a reusable one. @param address where other machines reach this one */
 export async function makeNode(
   client: RestClient,
   { name, address }: { readonly name: string; readonly address: string },
   timers: Timers,
 ): Promise<void> {
-  for (let waitedMs = 0;; waitedMs += lookMs) {
+  for (let waitedMs = 0;; waitedMs += pollIntervalMs) {
     try {
       await client.create<NodeObject>(nodes, { metadata: { name, annotations: { [machineAnnotation]: address } } });
       return;
@@ -49,23 +51,23 @@ export async function makeNode(
       await client.patch(nodes, { name }, "merge", { metadata: { annotations: { [machineAnnotation]: address } } });
       return;
     }
-    await timers.sleep(lookMs);
+    await timers.sleep(pollIntervalMs);
   }
 }
 
-/** The number of the worker that has this range: 237 for `10.64.237.0/24`. */
+/** Returns the worker number of a pod CIDR, such as 237 for `10.64.237.0/24`. */
 export function workerNumberOf(podCidr: string): number {
   return Number(podCidr.split(".")[2]);
 }
 
-/** For its pods, from the cluster's first machine: `10.64.237.0/24`. */
+/** Waits for the machine controller to assign the Node's pod CIDR. */
 export async function awaitRange(
   client: RestClient,
   name: string,
   time: Pick<Platform, "clock" | "timers">,
 ): Promise<string> {
   const read = async () => (await client.get<NodeObject>(nodes, name)).spec?.podCIDR;
-  const podCidr = await poll(time, { timeoutMs: rangeWithinMs, intervalMs: lookMs }, read);
+  const podCidr = await poll(time, { timeoutMs: rangeWithinMs, intervalMs: pollIntervalMs }, read);
   if (podCidr !== undefined) return podCidr;
   throw notReadyError("The cluster has given this machine no addresses for its pods", {
     hint: "on the cluster's machine: deno task cluster logs machines",

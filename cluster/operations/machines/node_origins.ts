@@ -1,8 +1,7 @@
 /**
- * This module chooses the kubelet to ask for a machine's volumes and images. A worker writes its own Node's labels,
- * annotations and status, so they prove little. The choice rests on the Node's name, and on a pod range that it was the
- * first to have: the route to that range leads to the machine of its annotation, which the apiserver does not let it
- * remove.
+ * Chooses the kubelet to ask for a machine's volumes and images. A worker controls its own Node's labels, annotations
+ * and status, so those are not trusted. The choice relies on the Node's name and on a pod CIDR that it claimed first.
+ * That CIDR is routed to the machine in its annotation, which the apiserver does not let it remove.
  */
 import { hasCondition } from "../../../api/conditions.ts";
 import type { Node } from "../../../api/gen/types.ts";
@@ -12,7 +11,7 @@ import { rangeOwners } from "./neighbours.ts";
 
 type Nodes = readonly Readonly<Node>[];
 
-/** Null if the Node's range is another's, or not one of this cluster's. */
+/** Returns the kubelet's origin, or null if the Node's pod CIDR belongs to another Node or another cluster. */
 function kubeletOrigin(node: Readonly<Node>, owners: ReturnType<typeof rangeOwners>, podPrefix: string): string | null {
   const podCidr = node.spec?.podCIDR ?? "";
   const [, prefix, number] = /^(\d+\.\d+)\.(\d+)\.0\/24$/.exec(podCidr) ?? [];
@@ -20,7 +19,7 @@ function kubeletOrigin(node: Readonly<Node>, owners: ReturnType<typeof rangeOwne
   return isOwn ? `https://${prefix}.${number}.1:${kubeletPort}` : null;
 }
 
-/** Where the volumes of a node's machine are served. @throws Error for a Node that poses as another machine's */
+/** Returns the origin that serves a node's volumes. @throws Error if the Node impersonates another machine */
 export function volumeOrigin(node: Readonly<Node>, nodes: Nodes, podPrefix: string): string {
   const { name, annotations, labels } = node.metadata ?? {};
   const origin = kubeletOrigin(node, rangeOwners(nodes), podPrefix);
@@ -37,7 +36,7 @@ export interface ImageSources {
   readonly controlPlanes: readonly Pick<RosterMachine, "name" | "address">[];
 }
 
-/** The kubelets of the other machines that are up: one of each that has joined, and all of the first. */
+/** Returns the Ready kubelets on other machines: one per joined machine, and all of the first machine's. */
 export function imageOrigins(
   nodes: Nodes,
   from: "controlPlanes" | "workers",

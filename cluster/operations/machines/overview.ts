@@ -1,4 +1,4 @@
-/** How the control-plane machines stand, as a command on one of them finds it. */
+/** The state of the control-plane machines, as seen from one of them. */
 import { must } from "../../../base/assert.ts";
 import { identityOf } from "../../host/access/mod.ts";
 import { failedError } from "../../system/mod.ts";
@@ -13,7 +13,7 @@ import { connectStore } from "../../../store/mod.ts";
 export interface Overview extends StoreView {
   readonly roster: MachineRoster;
   readonly leader: string | null;
-  /** The members that respond, be it without a leader. */
+  /** The members that respond, including those without a leader. */
   readonly responding: ReadonlySet<string>;
 }
 
@@ -31,7 +31,7 @@ export interface MachineRow {
 
 const responseMs = 2_000;
 
-/** Without a quorum, only the members that respond are known as voters or learners. */
+/** Reads the state of all machines. Without a quorum, roles are known only for the members that respond. */
 export async function readOverview(control: MachineControl): Promise<Overview> {
   const { platform } = control;
   const spec = await control.readSpec();
@@ -78,7 +78,7 @@ export function machineRows(overview: Overview): MachineRow[] {
   });
 }
 
-/** Says whose loss the cluster survives. */
+/** Describes which machine losses the cluster can survive. */
 export function survivalSentence(rows: readonly MachineRow[]): string {
   const ready = rows.filter(({ state }) => state === "Ready");
   const needed = ready.filter(({ survivesLoss }) => !survivesLoss).map(({ name }) => name);
@@ -87,7 +87,7 @@ export function survivalSentence(rows: readonly MachineRow[]): string {
   return `The cluster does not survive the loss of ${needed.join(" or ")}: that takes three machines that run`;
 }
 
-/** Before this machine's data replace the store of all: @throws CliError while a member runs on another one */
+/** Guards a restore or recovery that replaces the whole store. @throws CliError if another machine is still running */
 export async function requireOthersStopped(
   spec: ClusterSpec,
   platform: Platform,

@@ -1,6 +1,6 @@
 /**
- * Gives machines new addresses. A change is first noted in the spec of each machine that is told of it, which needs neither a
- * quorum nor a network. The machine that has moved publishes it once it can, and every note of it then goes.
+ * Changes machines' addresses. A change is first recorded in the local spec, which needs no quorum or network. The
+ * machine that moved publishes it when it can, and all local records are then dropped.
  */
 import { nodes } from "../../../api/resources.ts";
 import { nullIfNotFound } from "../../../client/mod.ts";
@@ -22,7 +22,7 @@ import type { MachineControl } from "./control.ts";
 import { changeRoster } from "./roster_object.ts";
 import { machineAnnotation } from "../../../api/volume_binding.ts";
 
-/** Stands for this machine in a change, if no roster lists it. */
+/** The ID used in an address change for a worker, which has no roster entry. */
 const workerId = "";
 
 /** The address at which other machines know this one, if any do. */
@@ -30,7 +30,9 @@ export function ownAddressOf({ listen, joined }: ClusterSpec): string | undefine
   return listen ?? joined?.address;
 }
 
-/** Says that this machine has lost that address, or returns null. @param present the addresses that others could reach */
+/**
+ * Reports that this machine has lost its address, or returns null. @param present its externally reachable addresses
+ */
 export function addressProblem(
   spec: ClusterSpec,
   present = addressesForOthers(),
@@ -39,7 +41,7 @@ export function addressProblem(
   if (address === undefined || Deno.networkInterfaces().some((each) => each.address === address)) return null;
   const others = present.filter((each) => each !== spec.virtualIp);
   const has = others.length === 0 ? "it has none now" : `it has ${others.join(", ")}`;
-  // A machine whose address this one has taken has moved too, and one command must name both.
+  // If this machine now has another's address, that one has moved too, and one command must name both.
   const displaced = topologyOf(spec).machines.slice(0, -1).filter((each) => others.includes(each.address ?? ""));
   const moves = [others.length === 1 ? others[0] : "ADDRESS", ...displaced.map(({ name }) => `${name}=ADDRESS`)];
   const taken = displaced.map((each) => `; ${each.name} had ${each.address}, so its new address is needed too`);
@@ -50,9 +52,9 @@ export function addressProblem(
 }
 
 /**
- * The spec in which a machine has a new address.
- * @param name null for this machine
- * @throws CliError for a machine that the spec does not know, and for an address that another one has
+ * Returns the spec with new machine addresses.
+ * @param moves pairs of a machine name, or null for this machine, and an address
+ * @throws CliError for an unknown machine or a duplicate address
  */
 export function withAddresses(spec: ClusterSpec, moves: readonly (readonly [string | null, string])[]): ClusterSpec {
   const moved = moves.reduce((each, [name, address]) => withAddress(each, name, address), spec);
@@ -110,7 +112,7 @@ export function isPublishing({ addressChanges = [], machineId = workerId }: Clus
   return addressChanges.some(({ id }) => id === machineId);
 }
 
-/** Tells the cluster of this machine's new address, if it has one. Each step may be repeated. */
+/** Publishes this machine's new address, if it has one. Each step is idempotent. */
 export async function publishAddress(control: MachineControl, client: RestClient): Promise<void> {
   const spec = await control.readSpec();
   const change = spec.addressChanges?.find(({ id }) => id === (spec.machineId ?? workerId));

@@ -1,4 +1,4 @@
-/** Takes machines out of a cluster: this one, or another that is lost. */
+/** Removes machines from a cluster: either this one, or another that is lost. */
 import { poll } from "../../../platform/async/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { adminTls, identityOf } from "../../host/access/mod.ts";
@@ -68,9 +68,9 @@ export async function removeMachine(control: MachineControl, name: string, waitM
 }
 
 /**
- * Tells the cluster that this machine will not come back, before its files are deleted.
- * @returns what to do where the cluster cannot be told; null: it knows
- * @throws CliError where a working cluster would be lost with this machine
+ * Deregisters this machine from the cluster before its files are deleted.
+ * @returns instructions for the user if the cluster is unreachable, or null on success
+ * @throws CliError if removing this machine would break a working cluster
  */
 export async function deregisterMachine(control: MachineControl): Promise<string | null> {
   const spec = await control.readSpec();
@@ -78,21 +78,23 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   if (own === undefined) return await deregisterWorker(spec, control);
   const others = otherMachines(spec).filter(({ state }) => state === "ready");
   if (spec.isRemoved || others.length === 0) return null;
-  const untold =
+  const notNotifiedMessage =
     `The other machines could not be told. On one of them, run: deno task cluster machine remove ${own.name}`;
   // Damaged files must not keep `down` from removing them.
   if (!await Promise.try(() => identityOf(spec, "etcd-client", "etcd-ca") && adminTls(spec)).catch(() => null)) {
-    return untold;
+    return notNotifiedMessage;
   }
   if (own.state === "joining") {
     using client = clientOf(spec, others.map(serverOf), control);
     const published = await withdraw(client, own.id).catch(() => null);
-    if (published === null) return untold;
+    if (published === null) return notNotifiedMessage;
     if (ownMachine({ ...spec, roster: published.roster })?.state !== "ready") return null;
   }
   await refreshRoster(control);
   if ((await control.readSpec()).isRemoved) return null;
-  if ((await readOverview(control)).leader === null) return `${untold}, or recover if the store has no quorum`;
+  if ((await readOverview(control)).leader === null) {
+    return `${notNotifiedMessage}, or recover if the store has no quorum`;
+  }
   await removeMachine(control, own.name, stretched(defaultWaitMs)).catch((cause) => {
     if (!(cause instanceof CliError)) throw cause;
     const hint = `nothing was deleted; ${cause.hint}. To delete this machine's data regardless: stop, then down`;

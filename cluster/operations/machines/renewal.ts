@@ -6,8 +6,9 @@ import { type JoinedMachine, leafDays, renewalPart } from "../../model/mod.ts";
 import type { Renewed } from "../../host/pki/mod.ts";
 
 /**
- * Renews a joined machine's certificates. It cannot sign them itself, so it asks the cluster again, for the same keys.
- * @param directory of its certificates @param now milliseconds since 1970
+ * Renews a joined worker's certificates with CSRs for the same keys, because it has no CA key.
+ * @param directory the directory of its certificates
+ * @param now milliseconds since 1970
  */
 export async function renewByRequest(
   { node }: Pick<JoinedMachine, "node">,
@@ -20,7 +21,7 @@ export async function renewByRequest(
       ["crt", "key"].map((kind) => Deno.readTextFile(`${directory}/${file}.${kind}`)),
     );
     if (cert === undefined || key === undefined || !isDue(cert, now)) continue;
-    // Loaded when needed: every start but one a year does without the X.509 library.
+    // Imported lazily, because the X.509 library is needed only about once a year.
     const { requestCertificate } = await import("./certificates.ts");
     const addresses = [...(new X509Certificate(cert).subjectAltName ?? "").matchAll(/IP Address:([\d.]+)/g)]
       .map(([, address = ""]) => address);
@@ -34,7 +35,7 @@ export async function renewByRequest(
 
 function isDue(cert: string, now: number): boolean {
   const { validFromDate, validToDate } = new X509Certificate(cert);
-  // The time by which a certificate is dated back is no part of its life.
+  // Backdating does not count toward the certificate's lifetime.
   const lifeMs = Math.min(validToDate.getTime() - validFromDate.getTime(), leafDays * 86_400_000);
   return now >= validToDate.getTime() - lifeMs * renewalPart;
 }

@@ -6,13 +6,13 @@ import type { MachineControl } from "./control.ts";
 import { otherMachines, ownMachine, storeName } from "../../model/mod.ts";
 import { readOverview } from "./overview.ts";
 
-/** It outlasts the restart of this machine's apiserver and balancer. */
+/** The Lease must outlast a restart of this machine's apiserver and balancer. */
 const leaseTimers = { leaseDurationMs: 30_000, renewDeadlineMs: 25_000, retryPeriodMs: 2_000 };
 const pollMs = 100;
 
 /**
- * Waits until this machine may restart its store member: no other machine does so, and all their voters are up.
- * Dispose of the result afterwards. @throws CliError
+ * Takes the cluster-wide restart lock, and checks that all other voters are up. Dispose of the result to release it.
+ * @throws CliError
  */
 export async function lockRestarts(control: MachineControl, waitMs: number): Promise<AsyncDisposable | null> {
   const { platform } = control;

@@ -42,7 +42,7 @@ export function directClient(
   return Object.assign(client, { [Symbol.dispose]: transport.close });
 }
 
-/** Null if the API has none. @throws CliError for one of another version */
+/** Reads the published roster, or null if there is none. @throws CliError if its format is unsupported */
 export async function readRoster(client: RestClient): Promise<StoredRoster | null> {
   const object = await client.get<RosterObject>(configMaps, rosterConfig.name, rosterConfig.namespace)
     .catch(nullIfNotFound);
@@ -54,7 +54,7 @@ export async function readRoster(client: RestClient): Promise<StoredRoster | nul
       hint: "use the same version on all machines",
     });
   }
-  // Every machine would take it for its own removal.
+  // Reject a roster without ready machines, which every machine would interpret as its own removal.
   if (!Array.isArray(roster.machines) || !roster.machines.some(({ state }) => state === "ready")) {
     throw failedError("The cluster's list of machines is damaged", {
       hint: `kubectl -n ${rosterConfig.namespace} delete configmap ${rosterConfig.name} has it published again`,
@@ -71,7 +71,7 @@ export async function writeRoster(client: RestClient, before: StoredRoster, chan
   return written;
 }
 
-/** Changes the roster by compare-and-swap. @param change may be called again; null leaves the roster as it is */
+/** Updates the roster by compare-and-swap. @param change called again on a conflict, returns null for no change */
 export async function changeRoster(
   client: RestClient,
   change: (published: Published) => Partial<Published> | null,
@@ -88,7 +88,7 @@ export async function changeRoster(
   }
 }
 
-/** The API's roster. Where that is missing or older than this machine's, as after `recover`, it is replaced first. */
+/** Returns the API's roster, first publishing the local one if the API's is missing or older, as after `recover`. */
 export async function publishedRoster(client: RestClient, spec: ClusterSpec): Promise<StoredRoster> {
   const stored = await readRoster(client);
   const { roster } = spec;

@@ -1,6 +1,6 @@
 /**
- * How the cluster's keys reach a machine that joins with a control plane, as in kubeadm: encrypted, in a Secret that only
- * one token may read and that is deleted with it. The key is only in the printed command.
+ * Transfers the cluster's keys to a joining control plane as kubeadm does: encrypted in a Secret that only one token
+ * can read and that is deleted with it. The decryption key appears only in the printed join command.
  */
 import type { Secret } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -15,7 +15,7 @@ import { binding } from "./join_objects.ts";
 import { type BootstrapToken, tokenNamespace } from "./token.ts";
 
 export interface SharedKeys extends Pick<ClusterSpec, "schedulerProfiles"> {
-  /** Texts by their paths in the cluster's directory. */
+  /** The file contents, keyed by path in the cluster's directory. */
   readonly files: Readonly<Record<string, string>>;
 }
 
@@ -26,7 +26,10 @@ export function isCertificateKey(text: string): boolean {
   return /^[0-9a-f]{64}$/.test(text);
 }
 
-/** The CAs, the key for ServiceAccount tokens, and the apiservers' files. Each machine issues its other certificates itself. */
+/**
+ * Collects the CAs, the ServiceAccount signing key and the apiserver configuration. Machines issue their own
+ * certificates.
+ */
 export async function collectKeys({ name, schedulerProfiles }: ClusterSpec): Promise<SharedKeys> {
   const directory = dataDirectory(name);
   const pki = [...certificateAuthorities.flatMap((each) => [`${each}.crt`, `${each}.key`]), "sa.key", "sa.pub"];
@@ -55,7 +58,7 @@ export async function encryptKeys(keys: SharedKeys, key: string): Promise<string
   return new Uint8Array([...iv, ...new Uint8Array(encrypted)]).toBase64();
 }
 
-/** @throws CliError for another key */
+/** @throws CliError if the key is wrong */
 export async function decryptKeys(encrypted: string, key: string): Promise<SharedKeys> {
   const bytes = Uint8Array.fromBase64(encrypted);
   const parameters = { name: "AES-GCM", iv: bytes.subarray(0, nonceBytes) };
@@ -75,7 +78,7 @@ function keysName({ id }: BootstrapToken): string {
   return `sauropod-keys-${id}`;
 }
 
-/** @param owner the token's Secret, as the API has created it */
+/** Returns the keys' Secret and its RBAC objects. @param owner the token's Secret, as returned by the API */
 export function keyObjects(token: BootstrapToken, owner: KubeObject, encrypted: string): [ResourceInfo, KubeObject][] {
   const name = keysName(token);
   const reference = {
@@ -94,7 +97,7 @@ export function keyObjects(token: BootstrapToken, owner: KubeObject, encrypted: 
   return objects.map(([info, object]) => [info, { ...object, metadata }]);
 }
 
-/** @param guest a client with the token @throws CliError */
+/** Downloads and decrypts the cluster's keys. @param guest a client authenticated with the token @throws CliError */
 export async function fetchKeys(guest: RestClient, token: BootstrapToken, key: string): Promise<SharedKeys> {
   const { data } = await guest.get<Secret & KubeObject>(secrets, keysName(token), tokenNamespace).catch((cause) => {
     if (!(cause instanceof ApiError && (cause.code === 403 || cause.code === 404))) throw cause;

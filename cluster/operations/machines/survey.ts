@@ -21,7 +21,7 @@ export async function askMembers(
   return statuses;
 }
 
-/** The members that take part in the store. */
+/** Returns the members that respond and know a leader. */
 export function membersUp(statuses: ReadonlyMap<string, StoreStatus>): Set<string> {
   return new Set([...statuses].filter(([, { leaderId }]) => leaderId !== "").map(([id]) => id));
 }

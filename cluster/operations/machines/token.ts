@@ -2,7 +2,7 @@ import type { Secret } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { formatTime } from "../../../api/time.ts";
 
-/** kubeadm's bootstrap tokens: who has one may make a machine a worker. @see kubernetes docs "Bootstrap tokens" */
+/** A kubeadm bootstrap token, which lets a machine join as a worker. @see kubernetes docs "Bootstrap tokens" */
 export interface BootstrapToken {
   readonly id: string;
   readonly secret: string;
@@ -13,7 +13,7 @@ export const joinerGroup = "system:bootstrappers:kubeadm:default-node-token";
 export const tokenNamespace = "kube-system";
 const alphabet = "abcdefghijklmnopqrstuvwxyz0123456789";
 
-/** Null: no such token can be. */
+/** Returns null if the text is not a well-formed token. */
 export function parseToken(text: string): BootstrapToken | null {
   const [, id, secret] = /^([a-z0-9]{6})\.([a-z0-9]{16})$/.exec(text) ?? [];
   return id === undefined || secret === undefined ? null : { id, secret };
@@ -23,11 +23,11 @@ export function tokenText({ id, secret }: BootstrapToken): string {
   return `${id}.${secret}`;
 }
 
-/** @param bytes random ones */
+/** Generates a token. @param bytes the source of random bytes */
 export function newToken(bytes: (count: number) => Uint8Array): BootstrapToken {
   const word = (length: number) => {
     let text = "";
-    // A byte beyond the last whole alphabet is thrown away: each letter is as likely as any other.
+    // Discard bytes of 252 and above to avoid modulo bias.
     while (text.length < length) {
       for (const byte of bytes(length)) if (byte < 252 && text.length < length) text += alphabet[byte % 36];
     }
@@ -40,7 +40,7 @@ export function secretName(id: string): string {
   return `bootstrap-token-${id}`;
 }
 
-/** @param endsAt milliseconds since 1970; null: never */
+/** @param endsAt the expiry in epoch milliseconds, or null for none */
 export function tokenSecret(
   { id, secret }: BootstrapToken,
   { endsAt, description }: { readonly endsAt: number | null; readonly description: string },

@@ -1,21 +1,21 @@
-/** The API's virtual IP, on the machine that leads `machines`. Nothing inside the cluster depends on it. */
+/** The API's virtual IP, which the leader of `machines` holds. Nothing inside the cluster depends on it. */
 import { errorMessage } from "../../../base/errors.ts";
 import type { Listener, Platform } from "../../../platform/mod.ts";
 
 export interface VirtualIp {
-  /** Adds and announces the address. It goes by itself after this time, also when this process is killed or hangs. */
+  /** Adds and announces the address. It expires after this time, even if this process is killed or hangs. */
   hold(lifetimeSeconds: number): Promise<void>;
   release(): Promise<void>;
-  /** Passes connections to the address on to this machine's balancer. */
+  /** Forwards connections on the address to this machine's balancer. */
   listen(): Promise<Pick<Listener, "close">>;
 }
 
-/** Each renewal announces it again, which corrects neighbours that missed a packet or heard a former holder. */
+/** Each renewal announces the address again, which corrects neighbours' stale ARP entries. */
 const renewMs = 2_000;
-/** With `renewMs`, no longer than the Lease of the `network` timers. */
+/** This plus `renewMs` must not exceed the Lease duration of the `network` timers. */
 const lifetimeSeconds = 5;
 
-/** Holds the address until `leadership` ends. Never rejects. @param report what `status` says of it */
+/** Holds the address until `leadership` ends. Never rejects. @param report sets the detail that `status` shows */
 export async function holdVirtualIp(
   address: VirtualIp,
   leadership: AbortSignal,

@@ -12,8 +12,9 @@ import { completeIdentities } from "../../host/pki/mod.ts";
 const containerGraceMs = 3_000;
 
 /**
- * Notes new addresses, and starts this machine with them. `start` finishes a call that was interrupted after the spec was written.
- * @param moves each a machine's name, or null for this one, and its address
+ * Records new addresses and restarts this machine with them. If interrupted after writing the spec, `start` finishes
+ * it.
+ * @param moves pairs of a machine name, or null for this machine, and an address
  * @throws CliError
  */
 export async function changeAddresses(

@@ -1,8 +1,8 @@
 import type { Store } from "../../../store/mod.ts";
 
 /**
- * Ends the NoSpace alarms that are on, as `etcdctl alarm disarm` does: etcd leaves that to whoever freed the space.
- * @return the members whose alarm it was
+ * Clears active NoSpace alarms, as `etcdctl alarm disarm` does. As in etcd, they do not clear by themselves.
+ * @return the members that had the alarm
  */
 export async function disarmNoSpace(store: Store): Promise<string[]> {
   const ended: string[] = [];

@@ -5,7 +5,7 @@ import { firstStoreMembers, numberInName, storeMembers, storeName } from "../../
 import { checkCounts } from "../lifecycle/mod.ts";
 import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
 
-/** Gives a running cluster so many members, apiservers, schedulers and controller managers. */
+/** Scales a running cluster's store members, apiservers, schedulers and controller managers. */
 export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: number): Promise<void> {
   const { spec, waitMs, tell } = reshaping;
   requireOneMachine(spec);
@@ -28,7 +28,7 @@ export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: nu
   tell(`apiservers, schedulers and controller managers: ${controlPlanes} of each`);
 }
 
-/** One at a time, so that there is a majority at every moment. */
+/** Adds or removes members one at a time, so that the quorum is never lost. */
 async function scaleMembers(reshaping: Reshaping, wanted: number): Promise<void> {
   const { waitMs, tell } = reshaping;
   for (;;) {
@@ -46,7 +46,7 @@ async function scaleMembers(reshaping: Reshaping, wanted: number): Promise<void>
       tell(`added ${(await addMember(reshaping, { learner: false, waitMs })).name}`);
       continue;
     }
-    // First one that is of no use anyway, else the youngest: the oldest are those that every client knows.
+    // Remove an unready member first, or else the newest, because every client knows the oldest ones.
     const { components } = await reshaping.status();
     const ready = new Set(components.filter((each) => each.ready).map((each) => each.name));
     const [leaving = ""] = voters.map(({ id }) => id)

@@ -4,12 +4,12 @@ import { ApiError, isNotFound } from "../../../client/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import { type Reshaping, waitFor } from "./reshaping.ts";
 
-/** Pods that a sentence names; of more it says how many. */
+/** The maximum number of pods named in a message. */
 const namedMax = 5;
 
 /**
- * Empties nodes as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does.
- * @param options.force also pods that nobody makes again, and against disruption budgets
+ * Drains nodes as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does.
+ * @param options.force also deletes pods without a controller, and ignores disruption budgets
  */
 export async function drain(
   reshaping: Reshaping,

@@ -1,4 +1,4 @@
-/** This machine as a cloud: its instances are the workers and simulated nodes of the cluster's spec. */
+/** A cloud provider whose instances are this machine's workers and simulated nodes. */
 import type { RestClient } from "../../../client/mod.ts";
 import type { CloudProvider, Instance, Pool } from "../../../controllers/cloud/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
@@ -13,11 +13,11 @@ import {
 import { addWorkers, freeWorkerNumbers, removeWorkers, reshape } from "./mod.ts";
 
 const zones = ["a", "b", "c"];
-/** For each step of a worker's start or end. */
+/** The timeout for each step of adding or removing a worker. */
 const waitMs = 120_000;
 
 export interface LocalCloudDeps {
-  /** As it is this instant: a worker that was just added must be in it. */
+  /** Returns the current spec without caching, so that a worker that was just added is included. */
   readSpec(): ClusterSpec;
   readonly client: RestClient;
   readonly platform: Platform;

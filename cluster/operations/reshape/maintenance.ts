@@ -6,8 +6,8 @@ import { isWorkerOnly } from "../../model/mod.ts";
 import type { Reshaping } from "./reshaping.ts";
 
 /**
- * Tells a federation's hub, until the result is disposed, that silence is no reason for a failover: restarting the only
- * apiserver can take longer than the hub otherwise waits. A failure is ignored, since an upgrade may be what repairs the API.
+ * Tells a federation's hub not to fail over until the result is disposed, because restarting the only apiserver can
+ * exceed the hub's timeout. Errors are ignored, since the upgrade may be what repairs the API.
  */
 export async function announceMaintenance({ spec, client, platform, waitMs }: Reshaping): Promise<AsyncDisposable> {
   const { namespace, name } = maintenanceLease;
@@ -19,7 +19,7 @@ export async function announceMaintenance({ spec, client, platform, waitMs }: Re
       renewTime: formatMicroTime(platform.clock.now()),
     },
   };
-  // An administrator's own announcement stays. One that a killed upgrade left is taken over.
+  // Leave an administrator's own Lease alone, but take over one left by a killed upgrade.
   const isOurs = !isWorkerOnly(spec) && await client.create(leases, lease)
     .catch(() => client.get<Lease>(leases, name, namespace))
     .then((stored) => stored.spec?.holderIdentity === holderIdentity, () => false);

@@ -17,14 +17,14 @@ import {
 } from "../../model/mod.ts";
 import { storeAccess, watermarkPath } from "../../host/store_client/mod.ts";
 
-/** Members of the store that come and go while the cluster runs: a place in the log, a process, and an etcd gateway each. */
+/** Adds and removes store members while the cluster runs. Each has a Raft membership, a process and an etcd gateway. */
 
 type StoreMembers = NonNullable<ClusterSpec["storeMembers"]>;
 
 /** etcd advises no more than seven. */
 const membersMax = 7;
 const intervalMs = 50;
-/** The number of the member that is being added. */
+/** The file that records the number of the member being added. */
 const addingRecord = "members/adding";
 
 export interface JoinOptions {
@@ -37,7 +37,7 @@ function withMembers(spec: ClusterSpec, change: (members: StoreMembers) => Store
   return { ...spec, storeMembers: change(members) };
 }
 
-/** The change of the spec, which every process reads when it starts, that takes a member out. @param name `store-3` */
+/** Returns a spec change that removes a member. @param name a member name such as `store-3` */
 export function withoutMember(name: string): (spec: ClusterSpec) => ClusterSpec {
   const change = ({ numbers, next }: StoreMembers) => ({
     numbers: numbers.filter((each) => storeName(each) !== name),
@@ -47,8 +47,8 @@ export function withoutMember(name: string): (spec: ClusterSpec) => ClusterSpec 
 }
 
 /**
- * Adds a member and starts its process and its gateway. It joins as a learner, so that it counts for no quorum until it has
- * the data, and votes from then on, unless it is to stay a learner. After an interrupted call, the next one finishes that member.
+ * Adds a member and starts its process and gateway. It joins as a learner and, unless `learner` is set, is promoted
+ * once it has caught up. The next call finishes an interrupted one.
  */
 export async function addMember(
   control: ClusterControl,
@@ -70,7 +70,7 @@ export async function addMember(
   });
 }
 
-/** A number is spent before it is used: whatever fails from here on, no other member will be known by it. */
+/** Reserves a member number before using it, so that it is never reused even if a later step fails. */
 async function claimNumber(control: ClusterControl): Promise<number> {
   const claimed = await control.changeSpec((spec) =>
     withMembers(spec, ({ numbers, next }) => {
@@ -81,7 +81,7 @@ async function claimNumber(control: ClusterControl): Promise<number> {
   return (claimed.storeMembers?.next ?? 1) - 1;
 }
 
-/** Idempotent: it goes on from wherever an earlier call with this number was interrupted. @returns the member's name */
+/** Joins the member with this number, resuming an interrupted attempt. @returns the member's name */
 async function joinMember(
   control: ClusterControl,
   store: Store,
@@ -106,16 +106,16 @@ async function joinMember(
   );
   await componentsReady(control, own.map(({ name }) => name), deadline - platform.clock.monotonic());
   const timeoutMs = deadline - platform.clock.monotonic();
-  if (learner || await poll(platform, { timeoutMs, intervalMs }, () => promoted(store, member.id))) return member.id;
+  if (learner || await poll(platform, { timeoutMs, intervalMs }, () => tryPromote(store, member.id))) return member.id;
   throw notReadyError(`${member.id} has not caught up with the others: it is a learner`, {
     hint: "deno task cluster status shows it; member remove undoes it",
   });
 }
 
 /**
- * Puts a new member in the place of `name`, whose data stay where they are. The new one has a new number, since the
- * others remember the old one's votes. It joins before the old one leaves, so the store never tolerates fewer failures
- * than before. The successor is recorded first: repeating an interrupted call finishes it.
+ * Replaces a member, keeping the old one's data on disk. The successor gets a new number, because the others remember
+ * the old one's votes. It joins before the old one leaves, so fault tolerance never drops. It is recorded first, so an
+ * interrupted call can be retried.
  * @returns the successor's name
  */
 export async function replaceMember(control: ClusterControl, name: string, waitMs: number): Promise<string> {
@@ -131,11 +131,11 @@ export async function replaceMember(control: ClusterControl, name: string, waitM
       const hint = `its members are ${members.map(({ id }) => id).join(", ")}`;
       throw failedError(`The store has no member "${name}"`, { hint });
     }
-    // A recorded successor that is no member has never joined, or was removed since and cannot come back.
+    // A recorded successor that is not a member either never joined or was removed, so its number is not reused.
     const hasJoined = recorded !== null && members.some(({ id }) => id === storeName(recorded.number));
     const number = hasJoined ? recorded.number : await claimNumber(control);
     await record({ number, learner, done: false });
-    // The store takes one learner only, and it counts for no quorum.
+    // Remove an old learner first, because the store allows only one and it does not count toward the quorum.
     if (old !== undefined && learner) await store.membership.remove(name);
     await joinMember(control, store, number, { learner, waitMs });
     if (old !== undefined && !learner) await store.membership.remove(name);
@@ -169,7 +169,7 @@ export async function hasQuorum(control: ClusterControl): Promise<boolean> {
   return await withRunningStore(control, (store) => store.membership.list().then(() => true, () => false));
 }
 
-/** Takes a member out, whichever it is, and ends its process and its gateway. Its data stay where they are. */
+/** Removes a member and stops its process and gateway. Its data stays on disk. */
 export async function removeMember(control: ClusterControl, name: string): Promise<void> {
   requireOneMachine(await control.readSpec());
   await withMembership(control, async (store, spec) => {
@@ -177,13 +177,13 @@ export async function removeMember(control: ClusterControl, name: string): Promi
     const isInSpec = storeMembers(spec).map(storeName).includes(name);
     if (!isInSpec || (await store.membership.list()).some(({ id }) => id === name)) await store.membership.remove(name);
   });
-  await applySpec(control, defaultWaitMs); // of another change that was interrupted
+  await applySpec(control, defaultWaitMs); // Finish any earlier interrupted change.
   await markStale(control, []);
   await control.changeSpec(withoutMember(name));
   await applySpec(control, defaultWaitMs);
 }
 
-/** Lets a learner vote. */
+/** Promotes a learner to a voter. */
 export async function promoteMember(control: ClusterControl, name: string): Promise<void> {
   requireOneMachine(await control.readSpec());
   await withMembership(control, (store) => store.membership.promote(name));
@@ -191,7 +191,7 @@ export async function promoteMember(control: ClusterControl, name: string): Prom
 
 export interface MemberRow extends ClusterMember {
   readonly leader: boolean;
-  /** Where its gateway listens; null: this cluster runs no such member. */
+  /** The URL of its etcd gateway, or null if this cluster does not run the member. */
   readonly endpoint: string | null;
 }
 
@@ -202,7 +202,7 @@ export async function listMembers(control: ClusterControl): Promise<MemberRow[]>
   });
 }
 
-/** @throws CliError where the roster decides on members and control planes */
+/** @throws CliError if the cluster has a roster, which manages members and control planes instead */
 export function requireOneMachine({ name, roster }: ClusterSpec): void {
   if (roster === undefined) return;
   throw failedError(`The control planes and store members of cluster "${name}" come and go with its machines`, {
@@ -223,14 +223,15 @@ function requireOwnMembers(spec: ClusterSpec): void {
   }
 }
 
-/** Waits until a member has applied what the store has committed now: only then can the store spare another. */
+/** Waits until a member has applied everything committed so far, so that it is safe to restart another. */
 export async function caughtUp(
   control: ClusterControl,
   { name, address }: Pick<Instance, "name" | "address">,
   timeoutMs: number,
 ): Promise<void> {
   await withRunningStore(control, async (store) => {
-    const { revision } = await store.range({ key: Uint8Array.of(0) }); // linearizable: the leader's
+    // A linearizable read returns the leader's revision.
+    const { revision } = await store.range({ key: Uint8Array.of(0) });
     const member = connectStore({ endpoints: [address], only: true }, control.platform);
     const isCurrent = async () => (await member.status()).revision >= revision;
     if (await poll(control.platform, { timeoutMs, intervalMs }, isCurrent).finally(() => member.close())) return;
@@ -238,7 +239,7 @@ export async function caughtUp(
   });
 }
 
-/** Hands `work` a client of the cluster's own members. */
+/** Calls `work` with a client of the cluster's own store members. */
 export async function withStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
   const spec = await control.readSpec();
   const access = storeAccess(spec, (who, authority) => identityOf(spec, who, authority));
@@ -248,7 +249,7 @@ export async function withStore<T>(control: ClusterControl, work: (store: Store)
   });
 }
 
-/** @throws CliError when the cluster does not run, and for the store's errors */
+/** @throws CliError if the cluster is not running or the store fails */
 async function withRunningStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
   await control.status();
   return await withStore(control, work).catch((error) => {
@@ -265,14 +266,14 @@ async function withMembership<T>(
   return await withRunningStore(control, (store) => work(store, spec));
 }
 
-/** False: it has not caught up yet, or there is no leader to say so. */
-async function promoted(store: Store, name: string): Promise<boolean> {
+/** Tries to promote a learner. Returns false if it has not caught up or there is no leader. */
+async function tryPromote(store: Store, name: string): Promise<boolean> {
   try {
     await store.membership.promote(name);
     return true;
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
-    if (error.code === "NotLearner") return true; // an answer that was lost
+    if (error.code === "NotLearner") return true; // An earlier attempt succeeded, but its response was lost.
     if (["LearnerNotReady", "NotLeader", "NoLeader", "Unavailable"].includes(error.code)) return false;
     throw error;
   }

@@ -6,12 +6,12 @@ import { checkCounts } from "../lifecycle/mod.ts";
 import { drain, podsOn, unlessGone } from "./drain.ts";
 import { applySpecChange, requireFirstMachine, requireReshapable, type Reshaping, waitFor } from "./reshaping.ts";
 
-/** Nodes of this machine that come and go while the cluster runs. */
+/** Adds and removes this machine's nodes while the cluster runs. */
 
-type Leaving = Parameters<typeof drain>[2];
+type DrainOptions = Parameters<typeof drain>[2];
 
-/** Gives the cluster so many workers: new ones take the lowest free numbers, those with the highest go first. */
-export async function scaleWorkers(reshaping: Reshaping, workers: number, leaving: Leaving): Promise<void> {
+/** Scales the workers. New ones take the lowest free numbers, and the highest-numbered are removed first. */
+export async function scaleWorkers(reshaping: Reshaping, workers: number, drainOptions: DrainOptions): Promise<void> {
   requireFirstMachine(reshaping);
   const { spec, client } = reshaping;
   checkCounts({ ...spec, workers });
@@ -20,7 +20,7 @@ export async function scaleWorkers(reshaping: Reshaping, workers: number, leavin
     return await removeWorkers(
       reshaping,
       present.slice(workers).map((number) => workerName(spec, number)),
-      leaving,
+      drainOptions,
     );
   }
   await requireReshapable(reshaping);
@@ -31,7 +31,7 @@ export async function scaleWorkers(reshaping: Reshaping, workers: number, leavin
   await addWorkers(reshaping, added);
 }
 
-/** In ascending order. Machines that have joined have names and ranges too. */
+/** Returns the unused worker numbers in ascending order, skipping the names and ranges of joined machines. */
 export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node>[]): number[] {
   const taken = new Set(all.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]));
   for (const number of workerNumbers(spec)) taken.add(workerName(spec, number));
@@ -39,7 +39,7 @@ export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node
     .filter((number) => !taken.has(workerName(spec, number)) && !taken.has(workerOf(spec, number).podCidr));
 }
 
-/** Resolves when their Nodes are Ready. */
+/** Adds workers and waits until their Nodes are Ready. */
 export async function addWorkers(reshaping: Reshaping, added: readonly number[]): Promise<void> {
   const { spec } = reshaping;
   const all = [...new Set([...workerNumbers(spec), ...added])].sort((a, b) => a - b);
@@ -49,22 +49,26 @@ export async function addWorkers(reshaping: Reshaping, added: readonly number[])
   reshaping.tell(added.length === 0 ? `workers: ${all.length}` : `added ${names.join(", ")}`);
 }
 
-/** Drains workers, then takes away their Nodes, processes, networks and files. Volumes of claims are the cluster's, and stay. */
-export async function removeWorkers(reshaping: Reshaping, names: readonly string[], leaving: Leaving): Promise<void> {
+/** Drains workers, then removes their Nodes, processes, networks and files. Persistent volumes are kept. */
+export async function removeWorkers(
+  reshaping: Reshaping,
+  names: readonly string[],
+  drainOptions: DrainOptions,
+): Promise<void> {
   requireFirstMachine(reshaping);
   const { spec, platform: { disk }, tell } = reshaping;
   const present = workerNumbers(spec);
   const known = present.map((number) => workerName(spec, number));
-  const stranger = names.find((name) => !known.includes(name));
-  if (stranger !== undefined) {
+  const unknownName = names.find((name) => !known.includes(name));
+  if (unknownName !== undefined) {
     throw usageError(
-      `This machine has no worker "${stranger}": it has ${known.join(", ") || "none"}`,
+      `This machine has no worker "${unknownName}": it has ${known.join(", ") || "none"}`,
       { hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it" },
     );
   }
   await requireReshapable(reshaping);
-  await drain(reshaping, names, leaving);
-  // Containers outlive their kubelet, so it has to end them first: those of static pods and DaemonSets too.
+  await drain(reshaping, names, drainOptions);
+  // Containers outlive their kubelet, so it must stop them first, including static and DaemonSet pods.
   const directoryOf = (name: string) => `${reshaping.directory}/data/kubelet-${name}`;
   for (const name of names) {
     const manifests = `${directoryOf(name)}/manifests`;
@@ -86,32 +90,40 @@ export async function removeWorkers(reshaping: Reshaping, names: readonly string
   tell(`removed ${names.join(", ")}`);
 }
 
-export async function scaleHollowNodes(reshaping: Reshaping, hollowNodes: number, leaving: Leaving): Promise<void> {
+export async function scaleHollowNodes(
+  reshaping: Reshaping,
+  hollowNodes: number,
+  drainOptions: DrainOptions,
+): Promise<void> {
   requireFirstMachine(reshaping);
   const { spec, tell } = reshaping;
   checkCounts({ ...spec, hollowNodes });
   await requireReshapable(reshaping);
   const names = Array.from({ length: Math.max(spec.hollowNodes, hollowNodes) }, (_, i) => `hollow-${i + 1}`);
-  await drain(reshaping, names.slice(hollowNodes), leaving);
+  await drain(reshaping, names.slice(hollowNodes), drainOptions);
   await deleteNodes(reshaping, names.slice(hollowNodes));
   await applySpecChange(reshaping, { hollowNodes });
   await nodesReady(reshaping, names.slice(spec.hollowNodes));
   tell(`simulated nodes: ${hollowNodes}`);
 }
 
-/** Any node of the cluster. */
-export async function drainNodes(reshaping: Reshaping, names: readonly string[], leaving: Leaving): Promise<void> {
+/** Drains any nodes of the cluster, not only this machine's. */
+export async function drainNodes(
+  reshaping: Reshaping,
+  names: readonly string[],
+  drainOptions: DrainOptions,
+): Promise<void> {
   for (const name of names) {
     await reshaping.client.get(nodes, name).catch((error) => {
       unlessGone(error);
       throw usageError(`There is no node "${name}"`, { hint: "kubectl get nodes" });
     });
   }
-  await drain(reshaping, names, leaving);
+  await drain(reshaping, names, drainOptions);
   reshaping.tell(`drained; kubectl uncordon ${names.join(" ")} makes them schedulable again`);
 }
 
-/** The Nodes first, or DaemonSets would make their pods again. */
+/** Deletes the Nodes before their pods, or DaemonSets would recreate the pods. */
 async function deleteNodes(reshaping: Reshaping, names: readonly string[]): Promise<void> {
   const { client } = reshaping;
   for (const name of names) await client.delete(nodes, name).catch(unlessGone);

@@ -22,13 +22,13 @@ export interface Recovered {
 
 type Member = MemberHealth & { readonly name: string };
 
-/** How long containers may take to end, when a cluster without quorum is stopped for its recovery. */
+/** The containers' grace period when a cluster is stopped for recovery. */
 const containerGraceMs = 2_000;
 
 /**
- * Leaves the cluster stopped, unless there was nothing to do. A refusal changes nothing.
- * @param from the survivor; undefined: the member with the most recent log
- * @returns null when no member has lost its data, as after an earlier call that was interrupted late
+ * Rebuilds the store from one member and leaves the cluster stopped. A refused or unneeded recovery changes nothing.
+ * @param from the surviving member, by default the one with the most recent log
+ * @returns null if no member has lost its data, as after an earlier call that almost finished
  */
 export async function recoverStore(
   name: string,
@@ -41,17 +41,18 @@ export async function recoverStore(
   await finishExchange(name, platform);
   const spec = await requireSpec(name);
   const names = requireMembers(spec, from);
-  const runs = await askStatus(name, platform) !== null;
-  if (!runs) { for (const member of names) await installStaged(disk, root, spec, member); }
+  const isRunning = await askStatus(name, platform) !== null;
+  if (!isRunning) { for (const member of names) await installStaged(disk, root, spec, member); }
   const members = await inspect(spec, platform);
-  const serves = runs && await hasQuorum(liveControl(name, platform));
-  // Among several machines, what is lost is the others.
-  if (!serves && otherMachines(spec).some(({ members }) => members.length > 0)) {
+  const isServing = isRunning && await hasQuorum(liveControl(name, platform));
+  // With several machines, recovery replaces the lost machines, even if the local data is intact.
+  if (!isServing && otherMachines(spec).some(({ members }) => members.length > 0)) {
     await requireOthersStopped(spec, platform);
-  } else if (!isNeeded(spec, members, from, serves)) return null;
+  } else if (!isNeeded(spec, members, from, isServing)) return null;
   chooseSurvivor(spec, members, from);
   await stopProcesses(name, platform, containerGraceMs);
-  const survivor = chooseSurvivor(spec, await inspect(spec, platform), from); // logs grow until the members end
+  // Choose again, because logs grow until the members stop.
+  const survivor = chooseSurvivor(spec, await inspect(spec, platform), from);
   try {
     const state = await readSurvivor(
       logOf(spec, survivor, platform),
@@ -76,7 +77,10 @@ function requireMembers(spec: ClusterSpec, from: string | undefined): string[] {
   throw failedError(`The store has no member "${from}"`, { hint: `its members are ${names.join(", ")}` });
 }
 
-/** The most recent log of a stopped store. It has every acknowledged write. @throws CliError without an intact majority */
+/**
+ * Returns a stopped store's most recent log, which has every acknowledged write. @throws CliError without an intact
+ * majority
+ */
 export async function latestLog(spec: ClusterSpec, platform: Platform): Promise<ReturnType<typeof logOf>> {
   const members = await inspect(spec, platform);
   const intact = members.filter(({ problem }) => problem === null);
@@ -102,13 +106,18 @@ async function inspect(spec: ClusterSpec, platform: Platform): Promise<Member[]>
   return members;
 }
 
-/** @throws CliError where `member replace` does the job, which loses nothing and needs no restart */
-function isNeeded(spec: ClusterSpec, members: readonly Member[], from: string | undefined, serves: boolean): boolean {
+/** Returns whether recovery is needed. @throws CliError if `member replace`, which is lossless, would suffice */
+function isNeeded(
+  spec: ClusterSpec,
+  members: readonly Member[],
+  from: string | undefined,
+  isServing: boolean,
+): boolean {
   const damaged = members.filter(({ problem }) => problem !== null);
-  if (from !== undefined && !serves) return true;
+  if (from !== undefined && !isServing) return true;
   const [first] = damaged;
   if (first === undefined) return false;
-  if (spec.allInOne === true || (!serves && damaged.length * 2 >= members.length)) return true;
+  if (spec.allInOne === true || (!isServing && damaged.length * 2 >= members.length)) return true;
   throw failedError(`The store of cluster "${spec.name}" still has a majority of its members`, {
     hint: `while the cluster runs: deno task cluster member replace ${first.name} --name ${spec.name}`,
   });

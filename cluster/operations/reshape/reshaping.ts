@@ -6,20 +6,20 @@ import { layout } from "../../directory/mod.ts";
 import { applySpec, type ClusterControl, componentsReady, liveControl, markStale } from "../control/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 
-/** A change to a running cluster, in the making. Each can be broken off at any point, and is finished by asking for it again. */
+/** The context of a change to a running cluster. Any change can be interrupted, and is finished by repeating it. */
 export interface Reshaping extends ClusterControl {
-  /** As it was when the change began. */
+  /** The spec at the start of the change. */
   readonly spec: ClusterSpec;
   readonly client: RestClient;
-  /** For each step. */
+  /** The timeout for each step. */
   readonly waitMs: number;
-  /** A step is done. */
+  /** Reports a completed step. */
   readonly tell: (line: string) => void;
 }
 
 const pollMs = 100;
 
-/** Runs `change` when no other one is under way. @throws CliError when the cluster does not run */
+/** Runs `change` under the reshape lock. @throws CliError if the cluster is not running */
 export async function reshape<T>(
   name: string,
   options: Pick<Reshaping, "waitMs" | "tell"> & Partial<Pick<Reshaping, "client" | "platform">>,
@@ -28,14 +28,14 @@ export async function reshape<T>(
   const control = liveControl(name, options.platform);
   await control.status();
   return await withLock(`${control.directory}/${layout.reshapeLock}`, async () => {
-    await applySpec(control, options.waitMs); // of a change that was interrupted
+    await applySpec(control, options.waitMs); // Finish any earlier interrupted change.
     const spec = await control.readSpec();
     const client = options.client ?? adminClient(spec, control.platform);
     return await change({ ...options, ...control, spec, client });
   });
 }
 
-/** @throws CliError when the cluster's processes are of a version that knows one shape only */
+/** @throws CliError if the running version does not support reconfiguration */
 export async function requireReshapable({ spec, status }: Reshaping): Promise<void> {
   if ((await status()).versions !== undefined) return;
   throw failedError(`Cluster "${spec.name}" runs an older version, which cannot be reconfigured while it runs`, {
@@ -51,12 +51,12 @@ export function requireFirstMachine({ spec }: Reshaping): void {
   });
 }
 
-/** Writes fields into the spec and brings the processes to it; resolves when the new ones are ready. */
+/** Updates the spec, reconciles the processes with it, and waits until the new ones are ready. */
 export async function applySpecChange(reshaping: Reshaping, fields: Partial<ClusterSpec>): Promise<void> {
   const { processesOf, waitMs } = reshaping;
   const before = await reshaping.readSpec();
   await reshaping.issueCertificates({ ...before, ...fields });
-  // Processes that hold several things read the spec when they start.
+  // The all-in-one and hollow-nodes processes read the spec only at startup, so they must be restarted.
   const { hollowNodes = before.hollowNodes } = fields;
   const isResized = hollowNodes !== before.hollowNodes && Math.min(before.hollowNodes, hollowNodes) > 0;
   await markStale(reshaping, before.allInOne === true ? ["all-in-one"] : isResized ? ["hollow-nodes"] : []);
@@ -67,7 +67,7 @@ export async function applySpecChange(reshaping: Reshaping, fields: Partial<Clus
   await componentsReady(reshaping, added, waitMs);
 }
 
-/** Asks until nothing is missing. @param missing says what is, in a sentence @throws CliError with the last one */
+/** Polls until `missing` returns null. @throws CliError with its last message on timeout */
 export async function waitFor(
   { platform, waitMs }: Reshaping,
   missing: () => Promise<string | null>,

@@ -4,10 +4,10 @@ import { homeDirectory } from "../../directory/mod.ts";
 import { readTextIfPresent, withLock, writeTextAtomic } from "../../system/mod.ts";
 
 /**
- * Chooses the first revision of a restored or recovered store, above every revision that an earlier one handed out.
+ * Chooses the first revision of a restored or recovered store, above any revision that an earlier store issued.
  *
- * The revision is the time in microseconds. No store writes a million times a second, so this holds even if the earlier
- * cluster is gone or ran in another home. The home records the last choice, for a clock that has been set back since.
+ * The revision is the time in microseconds. No store writes a million times a second, so this works even if the earlier
+ * cluster is gone or ran in another home. The last choice is recorded, in case the clock is set back.
  */
 export async function reserveRevision(savedRevision: number, clock: Pick<Clock, "now">): Promise<number> {
   const path = `${homeDirectory()}/.revision`;

@@ -3,7 +3,7 @@ import { replaceComponent } from "../control/mod.ts";
 import { otherMachines, processesOf } from "../../model/mod.ts";
 import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
 
-/** Starts the schedulers again with other profiles, one after the other: where there are several, one always leads. */
+/** Restarts the schedulers with new profiles, one at a time so that a standby can take over. */
 export async function configureSchedulers(
   reshaping: Reshaping,
   schedulerProfiles: readonly ProfileSettings[],

@@ -1,4 +1,4 @@
-/** Changes to a running cluster that has, or is to have, control planes on several machines. */
+/** Changes to a running cluster that has, or is getting, control planes on several machines. */
 import { must } from "../../../base/assert.ts";
 import { delayVolumeBinding } from "../../host/addons/mod.ts";
 import { failedError, usageError } from "../../system/mod.ts";
@@ -25,7 +25,7 @@ import { ownVersions } from "../../host/supervisor/mod.ts";
 import { caughtUp, listMembers } from "./members.ts";
 import { type Reshaping, waitFor } from "./reshaping.ts";
 
-/** The store's clients come before its members, whose new addresses they must understand. */
+/** The store's clients restart before its members, so that they understand the members' new addresses. */
 const restartOrder: readonly ComponentKind[] = [
   "controller-manager",
   "scheduler",
@@ -37,8 +37,8 @@ const restartOrder: readonly ComponentKind[] = [
 ];
 
 /**
- * Gives a cluster of one machine a roster, TLS ports for its members, and the `network` timers. Its control plane restarts
- * for that, one process at a time; pods go on. It does nothing where that was done. @throws CliError
+ * Converts a single-machine cluster for several machines: adds a roster, TLS member ports and the `network` timers. The
+ * control plane restarts one process at a time, and pods keep running. Idempotent. @throws CliError
  */
 export async function openToControlPlanes(reshaping: Reshaping, machineName: string): Promise<void> {
   const { spec, client, waitMs, tell } = reshaping;
@@ -113,7 +113,7 @@ function rosterFields({ spec, platform: { clock, random } }: Reshaping, name: st
   };
 }
 
-/** `member replace` in a cluster with a roster. Repeating an interrupted call waits for it. @returns the successor's name */
+/** Implements `member replace` for a cluster with a roster. It can be retried. @returns the successor's name */
 export async function replaceListedMember(reshaping: Reshaping, name: string): Promise<string> {
   const { spec, client } = reshaping;
   const published = await changeRoster(client, ({ roster }) => {

@@ -23,9 +23,9 @@ import { definitionOf, isRootless, isWorkerOnly } from "../../model/mod.ts";
 const endMs = 5_000;
 
 /**
- * Makes a running cluster run this program, one process at a time (ADR 46). Pods go on. It stops at the first process that
- * does not come back, so that the others of its kind keep serving.
- * @param options.all also balancer and gate, whose end is that of every client's connection
+ * Upgrades a running cluster to this program, one process at a time (ADR 46). Pods keep running. It stops at the first
+ * process that fails to come back, so that the others of its kind keep serving.
+ * @param options.all also restarts the balancer and port forwarder, which drops all client connections
  */
 export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boolean }): Promise<void> {
   const { spec, platform, tell } = reshaping;
@@ -79,7 +79,7 @@ export function inUpgradeOrder<T extends Pick<ComponentStatus, "kind" | "role" |
   return components.toSorted((a, b) => Number(a.ready) - Number(b.ready) || rank(a) - rank(b) || leads(a) - leads(b));
 }
 
-/** All that can fail without harm. */
+/** Runs the checks and downloads that can fail without affecting the cluster. */
 async function prepare({ spec, platform }: Reshaping): Promise<void> {
   const { name } = spec;
   const { table } = await askFaults(name, null, platform);
@@ -101,9 +101,9 @@ async function replaceSupervisor({ spec, platform, directory }: Reshaping): Prom
   const { components, supervisorPid } = await requireRunning(spec.name, platform);
   const inherited = await writeHandover(directory, components);
   const old = identify(supervisorPid);
-  // Asked in good order, it would end all components.
+  // Use SIGKILL, because a graceful shutdown would stop all components.
   if (old !== null) await killAlone(old, endMs);
-  // It may have started one in its last moment.
+  // The old supervisor may have started a process after the handover was written.
   const strays = (await recordedProcesses(directory)).filter(({ pid }) =>
     inherited.every(({ process }) => process.pid !== pid)
   );
