@@ -43,10 +43,7 @@ export function backupsText({ everyMs, newest }: ScheduledBackups, nowMs: number
   return `${schedule}; the newest on this machine is of ${newest.savedAt}${overdue}`;
 }
 
-/**
- * Finds the newest backup, ignoring future timestamps. An unreadable directory is reported separately, as a host
- * problem.
- */
+/** Finds the newest backup that is not future-dated. Read errors are reported separately, as host problems. */
 export async function readBackups(
   spec: ClusterSpec,
   schedule: BackupSchedule,

@@ -66,9 +66,7 @@ function declare(command: Command, verb: Verb, run: Verb["run"]): void {
   });
 }
 
-/**
- * Returns the values that an action gets when no flag is given. @throws CliError if an environment variable is invalid
- */
+/** Returns an action's values when no flag is given. @throws CliError for an invalid environment variable */
 export function defaultsOf(flags: Flags): { readonly given: Record<string, unknown>; readonly sources: Sources } {
   const given = Object.fromEntries(
     Object.entries(flags).map(([name, flag]) => [name, flag.value === undefined ? false : flag.default]),

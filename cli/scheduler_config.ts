@@ -7,10 +7,7 @@ import { toolPlatform } from "../cluster/host/access/mod.ts";
 import { readUserFile } from "../cluster/system/mod.ts";
 import { note } from "./output.ts";
 
-/**
- * Reads the profiles of a KubeSchedulerConfiguration and warns about ignored fields. @throws CliError listing all
- * problems
- */
+/** Reads a KubeSchedulerConfiguration and warns about ignored fields. @throws CliError listing all problems */
 export async function readProfiles(file: string): Promise<ProfileSettings[]> {
   const reading = new Reading();
   const profiles = readSchedulerFormat(await readUserFile(file), reading).map((each) =>

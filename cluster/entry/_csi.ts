@@ -2,9 +2,7 @@ import { connectCsi, type CsiConnection } from "../../platform/csi/mod.ts";
 import { http2 } from "../../platform/deno/mod.ts";
 import type { Entry } from "./_entry.ts";
 
-/**
- * Returns a CSI dialer. It uses relative paths inside the cluster's directory, to fit the 107-byte socket path limit.
- */
+/** Returns a CSI dialer. Socket paths in the cluster's directory are made relative, to fit the 107-byte limit. */
 export function csiConnector(
   { dataDirectory, platform: { timers } }: Entry,
 ): (socket: string, onLost: () => void) => CsiConnection {

@@ -83,9 +83,7 @@ export function etcdHost(spec: ClusterSpec, index: number): string {
   return `127.${spec.slice}.0.${firstEtcdHost + index}`;
 }
 
-/**
- * Returns the gateway's certificate name under `pki/`. The initial members share one, and later ones have their own.
- */
+/** Returns the gateway's certificate name under `pki/`. The initial members share one, and later ones do not. */
 export function etcdServerIdentity(spec: ClusterSpec, index: number): string {
   return firstStoreMembers(spec).includes(index) ? "etcd-server" : `etcd-server-${index}`;
 }

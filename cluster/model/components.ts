@@ -138,9 +138,7 @@ function onControlPlane(port: number): Endpoint {
   return (spec, number) => `https://${apiServerHost(spec, number)}:${port}`;
 }
 
-/**
- * Returns the control-plane addresses. With several machines, any of them may lead to any apiserver, so all are listed.
- */
+/** Returns the control-plane addresses. With a roster it lists all, because any may lead to any apiserver. */
 function controlPlaneHosts(spec: ClusterSpec): string[] {
   const length = spec.roster === undefined ? spec.controlPlanes : maxControlPlanes;
   return Array.from({ length }, (_, i) => apiServerHost(spec, i));

@@ -14,9 +14,7 @@ export interface Resolved {
 
 export const byDefault = "default";
 
-/**
- * Resolves each setting by precedence: flag, environment, file, default. @param given parsed flags, including defaults
- */
+/** Resolves settings by precedence: flag, environment, file, default. @param given flags and their defaults */
 export function resolve(
   fields: Flags,
   given: Readonly<Record<string, unknown>>,

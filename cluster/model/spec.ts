@@ -82,10 +82,7 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly storeOnly?: boolean;
   /** The apiserver options that differ from the default. */
   readonly apiServer?: ApiServerOptions;
-  /**
-   * The latest EncryptionConfiguration of a multi-machine key rotation, encrypted so that only control planes can read
-   * it.
-   */
+  /** The EncryptionConfiguration of the latest multi-machine rotation. Only control planes can decrypt it. */
   readonly encryptionKeys?: { readonly generation: number; readonly sealed: string };
   /** Absent if never set. Null if turned off, so that the change propagates to other machines. */
   readonly backupSchedule?: BackupSchedule | null;

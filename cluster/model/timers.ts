@@ -86,10 +86,7 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
 
 /** Linux's minimal retransmission timeout. */
 const retransmitMs = 200;
-/**
- * The longest that a client takes to abandon an unresponsive apiserver. It is duplicated, as store members load no
- * client.
- */
+/** The maximum time for a client to fail over from a hung apiserver. It is copied, as members load no client. */
 export const silentApiServerMs = 7_000;
 
 /** Asserts that a profile tolerates the silent loss of a machine. The `fast` profile does not. */

@@ -1,9 +1,7 @@
 import { createRequire } from "node:module";
 import process from "node:process";
 
-/**
- * Returns the current Deno executable, or else the one that npm installed with the package. @throws Error with advice
- */
+/** Returns the running Deno, or else the one that npm installed with the package. @throws Error with advice */
 export function findDeno(): string {
   if (process.versions["deno"] !== undefined) return process.execPath;
   try {

@@ -103,9 +103,7 @@ export interface SimCluster extends AsyncDisposable {
   ready(target: string, options?: Within): Promise<void>;
   /** Polls `check` every 50 ms until it returns true. An API error counts as false. */
   until(check: () => boolean | Promise<boolean>, options?: Within): Promise<void>;
-  /**
-   * Simulates `scale control-planes` and `scale workers`. Resolves when new instances are ready and old ones are gone.
-   */
+  /** Simulates `cluster scale`. Resolves when the new instances are ready and the removed ones are gone. */
   scale(counts: Pick<SimOptions, "controlPlanes" | "workers">): Promise<void>;
   /** Simulates `join` on another machine. Resolves when its Node, which has this name, is Ready. */
   join(node: string): Promise<void>;

@@ -28,9 +28,7 @@ export interface SimFederation extends AsyncDisposable {
   cutOff(members: readonly string[]): void;
   /** Delays the traffic between the hub and a member in both directions. */
   slowDown(member: string, delayMs: number): void;
-  /**
-   * Copies the store of a single-control-plane cluster. Call the result, with the cluster powered off, to restore it.
-   */
+  /** Copies a single-control-plane cluster's store. The result restores it while the cluster is powered off. */
   backUp(cluster: string): () => void;
   /** Creates a member's Cluster and Secret, as `federation join` does. */
   register(member: string): Promise<void>;

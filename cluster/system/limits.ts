@@ -1,8 +1,6 @@
 import type { Platform } from "../../platform/mod.ts";
 
-/**
- * Tests creating a cgroup from this process. @return a message, with the fix, for each limit that cannot be enforced
- */
+/** Tests creating a cgroup from this process. @return a message, with the fix, for each unenforceable limit */
 export async function tryCgroup(platform: Platform): Promise<readonly string[]> {
   const { openCgroups } = await import("../../containers/mod.ts");
   const name = `sauropod-trial-${crypto.randomUUID().slice(0, 8)}`;

@@ -75,9 +75,7 @@ export function isAlive(process: ProcessId): boolean {
   return now !== null && (process.startTime === "" || now.startTime === process.startTime);
 }
 
-/**
- * Sends a signal, and returns false if there is no such process. A negative pid means a group. Signal 0 only probes.
- */
+/** Sends a signal. Returns false if the process is gone. A negative pid means a group, and signal 0 only probes. */
 export function signalProcess(pid: number, signal: Deno.Signal | 0): boolean {
   try {
     // Deno's types allow only signal names, but its runtime accepts 0 as kill(2) does.

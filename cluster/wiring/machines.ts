@@ -20,10 +20,7 @@ import {
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 
-/**
- * With several control-plane machines, the Lease holder admits machines, manages store members and holds the virtual
- * IP.
- */
+/** With a roster, the Lease holder admits machines, manages the store's members and holds the virtual IP. */
 export function startMachinesInstance(
   context: InstanceContext,
   routes: PodRoutes,

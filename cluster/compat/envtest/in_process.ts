@@ -1,9 +1,6 @@
 import { type HttpClient, type HttpHandler, NetworkError, type PeerIdentity } from "../../../platform/mod.ts";
 
-/**
- * Returns a client that calls `handler` directly as `peer`. Components cannot get certificates, because envtest does
- * not share its CA key.
- */
+/** Returns a client that calls `handler` directly as `peer`, since envtest's CA key is unavailable for signing. */
 export function inProcessClient(handler: HttpHandler, peer: PeerIdentity): HttpClient {
   function refuseUpgrade(): never {
     throw new NetworkError("Connections inside the test server cannot be upgraded");

@@ -158,9 +158,7 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
   return problems;
 }
 
-/**
- * Determines who owns the context's entries in a file. @param name the cluster's name @throws CliError if unreadable
- */
+/** Returns the owner of the context's entries. @param name the cluster's name @throws CliError if unreadable */
 async function ownerIn(path: string, name: string, context: string): Promise<EntryOwner> {
   const text = await readKubeconfig(path);
   if (text === null || !text.includes(context)) return "none";

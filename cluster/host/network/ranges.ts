@@ -10,9 +10,7 @@ export interface RangeRequest {
   readonly serviceCidr?: string | undefined;
 }
 
-/**
- * Fallbacks for hosts that route all of 10.0.0.0/8, as VPNs do. They descend, as Docker allocates upward from 172.16.
- */
+/** Fallbacks for hosts whose VPN routes all of 10.0.0.0/8. They descend, as Docker allocates up from 172.16. */
 const sparePodCidrs = ["172.30", "172.29", "172.28", "172.27", "172.26", "172.25", "198.18", "198.19"]
   .map((prefix) => `${prefix}.0.0/16`);
 

@@ -14,9 +14,7 @@ import { dataDirectory } from "../../directory/mod.ts";
 import { cgroupNameOf, type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
 import { cgroupMount, findDelegatedService, isLingering, tryScopes } from "./systemd.ts";
 
-/**
- * A script that records its cgroup, unless one is recorded, and moves into a child, as only leaves may hold processes.
- */
+/** A script that records its cgroup once and moves into a child, because only leaves may hold processes. */
 const enterLeaf = `
 record=$1 leaf=$2; shift 2
 [ -s "$record" ] || echo "${cgroupMount}$(sed -n 's/^0:://p' /proc/self/cgroup)" >"$record"

@@ -67,9 +67,7 @@ export async function endsAtLogout({ hasScope }: { readonly hasScope: boolean })
   return await outputOf({ program: "busctl", args: ["get-property", ...logind, "KillUserProcesses"] }) === "b true";
 }
 
-/**
- * Builds a systemd command. For a user manager it sets XDG_RUNTIME_DIR, which is unset or wrong after `su` or in cron.
- */
+/** Builds a systemd command. User commands get XDG_RUNTIME_DIR, which is unset or wrong after `su` or in cron. */
 export function managerCommand(program: string, args: readonly string[], isUsers: boolean): Command {
   if (!isUsers) return { program, args };
   return { program: "env", args: [`XDG_RUNTIME_DIR=${runtimeDirectory()}`, program, "--user", ...args] };

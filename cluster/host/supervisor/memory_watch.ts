@@ -19,9 +19,7 @@ function anonymousBytes(pid: number): number {
   return sizes.reduce((sum, [, kilobytes]) => sum + 1024 * Number(kilobytes), 0);
 }
 
-/**
- * Reports components that use more memory than the cluster's data explains. It is a heuristic, so it restarts nothing.
- */
+/** Reports components that use more memory than the data explains. It is a heuristic, so it restarts nothing. */
 export class MemoryWatch {
   readonly #config: MemoryWatchConfig;
   readonly #deps: Pick<Platform, "timers" | "network" | "log">;

@@ -12,10 +12,7 @@ export const spinLimitMs = 15_000;
 export const hangLimitMs = 20_000;
 /** The fraction of a limit at which a component is reported as unresponsive. */
 const warningShare = 0.2;
-/**
- * The limits' multiplier before the first heartbeat, while the process compiles its code, which is slow under
- * emulation.
- */
+/** Scales the limits before the first heartbeat, because compiling the code is slow under emulation. */
 const startFactor = 8;
 /** Each restart doubles the limits up to this factor, so that legitimately long work eventually completes. */
 const maxFactor = 8;
@@ -63,9 +60,7 @@ export class Watchdog {
     this.#hasHeartbeat = this.#isWatched = true;
   }
 
-  /**
-   * Call this every {@linkcode heartbeatMs}. @param sample called after a missed heartbeat, null if the process exited
-   */
+  /** Call this every {@linkcode heartbeatMs}. @param sample reads a silent process, or null if it exited */
   check(sample: () => ThreadSample | null): Health {
     const thread = this.#isWatched && this.#missed++ > 0 ? sample() : null;
     if (thread === null) return this.#health;

@@ -144,9 +144,7 @@ async function isolationFor(saved: ClusterSpec) {
   return { enclosed: isRootless || undefined, proxyMode: hasNftables ? saved.proxyMode : undefined };
 }
 
-/**
- * Checks that the backup's address ranges are free. They cannot change, because objects and certificates contain them.
- */
+/** Checks that the backup's address ranges are free. They are fixed, as objects and certificates contain them. */
 async function requireFreeAddresses(spec: ClusterSpec, present: ClusterSpec | null): Promise<void> {
   const taken = (range: string, user: string, hint: string) =>
     failedError(`The backup's cluster has the addresses ${range}, which ${user} uses`, { hint });

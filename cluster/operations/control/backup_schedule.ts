@@ -1,6 +1,4 @@
-/**
- * Scheduled backups, run by the supervisor. The backup directory determines when one is due, so restarts are harmless.
- */
+/** The supervisor's scheduled backups. The saved files determine when one is due, so restarts are harmless. */
 import { basename } from "node:path";
 import { nextDelayMs } from "../../../base/backoff.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
@@ -40,9 +38,7 @@ async function ownFiles(spec: Identity): Promise<string[]> {
   return paths.filter((path) => path.startsWith(prefixOf(spec))).sort();
 }
 
-/**
- * The file that lists the backups in save order. It exists only if a clock change has made their names sort wrongly.
- */
+/** The file that lists backups in save order. It exists only if a clock change made their names sort wrongly. */
 function orderPath(spec: Identity): string {
   return `${backupDirectory(spec)}/.${spec.clusterId.slice(0, 8)}.order`;
 }

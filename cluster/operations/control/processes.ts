@@ -302,10 +302,7 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   await removeProgram(name);
 }
 
-/**
- * Stops the processes that have no pid file. Containers are left to `sweepContainers`, which honours their grace
- * period.
- */
+/** Stops the processes that have no pid file, except containers, which `sweepContainers` stops gracefully. */
 async function endMarkedProcesses(name: string): Promise<void> {
   // Repeat, because a supervisor or shell may spawn a process just before it exits.
   for (let round = 0; round < markedRounds; round++) {

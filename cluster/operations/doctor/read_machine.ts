@@ -78,9 +78,7 @@ export function openFilesIn(text: string): number | null {
   return hard === undefined ? null : hard === "unlimited" ? Infinity : Number(hard);
 }
 
-/**
- * Tests the cgroup limits as a cluster would see them: in its own systemd scope if it is rootless and one is available.
- */
+/** Tests the cgroup limits as a cluster would see them. A rootless one gets its own systemd scope if possible. */
 async function tryLimits(
   isRootless: boolean,
   platform: Platform,

@@ -3,9 +3,7 @@ import { changeSpec, dataDirectory, ensureHome } from "../../directory/mod.ts";
 import { lockFile } from "../../system/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 
-/**
- * Locked by `up`, `down`, `join` and `leave`. The file is outside the hub's directory, which they create and delete.
- */
+/** Serializes `up`, `down`, `join` and `leave`. The file is outside the hub's directory, which may be deleted. */
 export async function lockFederation(hub: string, waitMs: number): Promise<Disposable> {
   const holder = `another command that changes federation "${hub}"`;
   return await lockFile(`${await ensureHome()}/.federation-${hub}.lock`, holder, waitMs);

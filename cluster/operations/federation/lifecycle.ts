@@ -59,10 +59,7 @@ export interface FederationUpOptions {
   readonly onNote: (cluster: string, line: string) => void;
 }
 
-/**
- * Starts the hub and its local members and waits until they are Ready. One failure does not stop the others. @returns
- * the hub
- */
+/** Starts the hub and its members, and waits until they are Ready. A failure stops no others. @returns the hub */
 export async function federationUp(
   request: FederationRequest,
   options: FederationUpOptions,

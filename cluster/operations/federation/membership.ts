@@ -57,9 +57,7 @@ export async function joinMember(
   return expiresAt;
 }
 
-/**
- * Registers a local member, or updates one that has a new port or was recreated. The caller holds the federation lock.
- */
+/** Registers a local member, or updates a recreated one or its port. The caller holds the federation lock. */
 export async function registerOwnMember(
   hub: ClusterSpec,
   name: string,

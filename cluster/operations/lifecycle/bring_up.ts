@@ -270,9 +270,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   return spec;
 }
 
-/**
- * Checks that the machine still has its address. Only a cluster with a roster fails without it. Others bind it later.
- */
+/** Checks that the machine still has its address. That is fatal only with a roster. Otherwise it is bound later. */
 async function requireOwnAddress(spec: ClusterSpec, options: BringUpOptions, platform: Platform): Promise<void> {
   if (spec.listen === undefined && spec.joined === undefined) return;
   const { addressProblem } = await import("../machines/mod.ts");
@@ -290,9 +288,7 @@ export function hasUserContext(spec: ClusterSpec): boolean {
   return !isWorkerOnly(spec) && spec.federation?.role !== "member";
 }
 
-/**
- * Stops the processes and keeps the data. @param containerGraceMs the time between SIGTERM and SIGKILL for containers
- */
+/** Stops the processes and keeps the data. @param containerGraceMs the containers' time until SIGKILL */
 export async function stopCluster(name: string, containerGraceMs: number, platform: Platform): Promise<void> {
   using _lock = await lockLifecycle(name, platform, takeOverMs).catch(() => null);
   await stopProcesses(name, platform, containerGraceMs);

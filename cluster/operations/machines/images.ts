@@ -17,9 +17,7 @@ export const imagesPath = "/machine/images";
 const lookupMs = 3_000;
 const stallMs = 30_000;
 
-/**
- * Finds a locally built or loaded image. Pulled images are excluded, so as not to bypass the registry's access control.
- */
+/** Finds a locally built or loaded image. Sharing a pulled one would bypass the registry's access control. */
 async function findLocalImage(images: Pick<ImageStore, "find">, reference: string): Promise<StoredImage | null> {
   const parsed = parseImage(reference);
   if (parsed === null) return null;

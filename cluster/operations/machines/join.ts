@@ -158,10 +158,7 @@ function freePortOf(server: string, address: string): number | null {
   return isFree(address, port) && isFree("127.0.0.1", port) ? port : null;
 }
 
-/**
- * Rejects joining through the virtual IP. Pod routes would follow it, and rosters are accepted only from listed
- * addresses.
- */
+/** Rejects joining by the virtual IP: pod routes would follow it, and only listed addresses may serve a roster. */
 function requireFixedAddress(server: string, { virtualIp }: SharedSpec): void {
   if (server.split(":")[0] !== virtualIp) return;
   throw usageError(`${virtualIp} is the cluster's virtual IP, and a machine joins at another machine's own address`, {

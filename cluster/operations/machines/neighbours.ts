@@ -28,9 +28,7 @@ export interface MachinePlan {
   readonly neighbours: readonly Neighbour[];
 }
 
-/**
- * Joined machines are numbered down from here, and the first machine's workers up from 1. Higher numbers are for tests.
- */
+/** Joined machines count down from here, and the first machine's workers up from 1. Tests use higher numbers. */
 export const highestNumber = 237;
 
 /** Derives from the Nodes which pod CIDRs to allocate, which Nodes to delete, and which routes are needed. */

@@ -17,9 +17,7 @@ const pollIntervalMs = 100;
 const madeWithinMs = 5_000;
 const rangeWithinMs = 15_000;
 
-/**
- * Checks that the name is free. As in kubeadm, a rejoining machine may reuse a NotReady Node's name. @throws {CliError}
- */
+/** Checks that the name is free. As in kubeadm, a NotReady Node's name may be reused. @throws {CliError} */
 export async function requireFreeName(client: RestClient, name: string): Promise<void> {
   const node = await client.get<NodeObject>(nodes, name).catch((error) => {
     if (isNotFound(error)) return null;

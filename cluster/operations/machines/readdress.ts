@@ -30,9 +30,7 @@ export function ownAddressOf({ listen, joined }: ClusterSpec): string | undefine
   return listen ?? joined?.address;
 }
 
-/**
- * Reports that this machine has lost its address, or returns null. @param present its externally reachable addresses
- */
+/** Reports that this machine has lost its address, or returns null. @param present its external addresses */
 export function addressProblem(
   spec: ClusterSpec,
   present = addressesForOthers(),

@@ -26,10 +26,7 @@ export function isCertificateKey(text: string): boolean {
   return /^[0-9a-f]{64}$/.test(text);
 }
 
-/**
- * Collects the CAs, the ServiceAccount signing key and the apiserver configuration. Machines issue their own
- * certificates.
- */
+/** Collects the CAs, the token signing key and the apiserver's files. Machines issue their other certificates. */
 export async function collectKeys({ name, schedulerProfiles }: ClusterSpec): Promise<SharedKeys> {
   const directory = dataDirectory(name);
   const pki = [...certificateAuthorities.flatMap((each) => [`${each}.crt`, `${each}.key`]), "sa.key", "sa.pub"];

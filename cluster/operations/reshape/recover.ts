@@ -77,10 +77,7 @@ function requireMembers(spec: ClusterSpec, from: string | undefined): string[] {
   throw failedError(`The store has no member "${from}"`, { hint: `its members are ${names.join(", ")}` });
 }
 
-/**
- * Returns a stopped store's most recent log, which has every acknowledged write. @throws CliError without an intact
- * majority
- */
+/** Returns a stopped store's newest log, with all acknowledged writes. @throws CliError unless most are intact */
 export async function latestLog(spec: ClusterSpec, platform: Platform): Promise<ReturnType<typeof logOf>> {
   const members = await inspect(spec, platform);
   const intact = members.filter(({ problem }) => problem === null);
