@@ -1,4 +1,4 @@
-/** The scope of a query to metrics.k8s.io or its custom and external variants, whose responses are untrusted. */
+/** Queries metrics.k8s.io, custom.metrics.k8s.io and external.metrics.k8s.io. Their responses are untrusted. */
 import { aggregateText } from "../api/field_errors.ts";
 import type { V2CrossVersionObjectReference, V2MetricSpec } from "../api/gen/types.ts";
 import { dig, items, text } from "../api/json_value.ts";

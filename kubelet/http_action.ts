@@ -90,7 +90,7 @@ function isDefaultHeader(name: string): boolean {
 /** Resolves a port number or name. @throws RangeError if the container has no port with that name */
 export function portOf(port: IntOrString, spec: Readonly<Container>): number {
   if (typeof port === "number") return port;
-  const hostHeader = spec.ports?.find((each) => each.name === port)?.containerPort ?? Number(port);
-  if (Number.isInteger(hostHeader) && hostHeader > 0 && hostHeader < 65_536) return hostHeader;
+  const number = spec.ports?.find((each) => each.name === port)?.containerPort ?? Number(port);
+  if (Number.isInteger(number) && number > 0 && number < 65_536) return number;
   throw new RangeError(`couldn't find port: "${port}"`);
 }

@@ -3,7 +3,7 @@
 /** The size at which a container's CRI log is rotated, and the number of files kept. Both are upstream's defaults. */
 export const maxLogFileBytes = 10 * 1024 * 1024;
 export const maxLogFiles = 5;
-/** The size at which a raw output file is truncated. Until then the shim blocks, or a plain process is paused. */
+/** The size at which a raw output file is drained and truncated, while the shim blocks or a plain process is paused. */
 export const maxRawOutputBytes = 8 * 1024 * 1024;
 /** Longer log lines are split into partial lines, as in containerd. */
 export const maxLogLineBytes = 16 * 1024;

@@ -15,7 +15,7 @@ import type {
   RequestContext,
 } from "../../platform/mod.ts";
 
-/** Options of an extension API server. Clients reach it through an APIService or directly at its pod. */
+/** Serves an add-on's own API, which clients reach through an APIService or directly at its pod. */
 
 export interface ExtensionOptions {
   readonly address: Address;

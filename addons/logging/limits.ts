@@ -1,6 +1,6 @@
 const mebibyte = 1024 ** 2;
 
-// The store's default retention and size.
+// The limits below apply to the store.
 
 export const retentionMs = 7 * 86_400_000;
 export const storeBytes = 1024 * mebibyte;

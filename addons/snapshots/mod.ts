@@ -1,4 +1,4 @@
-/** Returns the snapshot CRDs and a class for local volumes. There is no pod: the controller manager does the work. */
+/** The snapshot CRDs and a class for local volumes. There is no pod: the controller manager does the work. */
 import * as api from "../../api/snapshots.ts";
 import { localProvisioner } from "../../api/volume_binding.ts";
 import { type Manifest, manifest, partOfRole, rule } from "../common/manifests.ts";

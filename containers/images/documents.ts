@@ -4,7 +4,7 @@ import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { type Digest, isDigest } from "./digest.ts";
 import { type ImageConfig, ImageError } from "./types.ts";
 
-/** The OCI and Docker media types. The two formats agree in every field that is read here. */
+/** Parses manifests, indexes and configurations. The OCI and Docker formats agree in every field read here. */
 
 export const mediaTypes = {
   ociIndex: "application/vnd.oci.image.index.v1+json",

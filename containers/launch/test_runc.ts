@@ -1,4 +1,4 @@
-/** The path of runc, the reference implementation that the launcher is compared with. */
+/** Runs container specs with runc, the reference implementation that the launcher is compared with. */
 import { findTool } from "../../platform/deno/test_tools.ts";
 import { maskedPaths, readOnlyPaths } from "./system_files.ts";
 import type { TestWorld } from "./testing.ts";

@@ -1,4 +1,4 @@
-/** The binary from Debian's busybox-static. Tests that start real containers need only it, Linux and root. */
+/** Helpers for tests that start real containers. They need only root, Linux and Debian's busybox-static package. */
 import { equal, match, rejects } from "node:assert/strict";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { defaultCapabilities } from "../confinement/capabilities.ts";

@@ -94,7 +94,7 @@ export function encodeChange([type, attributes]: Change, moreFlags = 0): Uint8Ar
   });
 }
 
-// The register through which a rule's expressions pass values. They are evaluated in order until one fails.
+// The expressions below pass values through register 1. A rule evaluates them in order until one does not match.
 
 export const register = 1;
 

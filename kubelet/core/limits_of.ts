@@ -69,8 +69,8 @@ function resources(
 }
 
 /**
- * Returns a container's oom_score_adj. The larger its request's share of node memory, the later it is OOM-killed. @see
- * kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction
+ * Returns a container's oom_score_adj. The larger its request's share of node memory, the later it is OOM-killed.
+ * @see kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction
  */
 export function oomScoreOf(pod: Readonly<Pod>, container: Readonly<Container>, nodeMemoryBytes: number): number {
   if (pod.spec?.priorityClassName === nodeCritical) return guaranteedScore;

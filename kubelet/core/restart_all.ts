@@ -1,4 +1,4 @@
-/** The restart action of KEP-5532: the pod restarts from its init containers, keeping its sandbox. */
+/** Implements RestartAllContainers (KEP-5532): a pod restarts from its init containers, keeping its sandbox. */
 import type { Container, PodSpec } from "../../api/gen/types.ts";
 import { actionAfter } from "./containers.ts";
 import type { ObservedContainer, ObservedPod, PodMemory } from "./types.ts";

@@ -45,8 +45,8 @@ export function simulatedReadyAfterMs(pod: Readonly<Pod>): number {
 }
 
 /**
- * Returns a container's scripted exit, or undefined if it runs until stopped. Init containers always succeed. @throws
- * Error for a bad annotation
+ * Returns a container's scripted exit, or undefined if it runs until stopped. Init containers always succeed.
+ * @throws Error for a bad annotation
  */
 export function simulatedExit(pod: Readonly<Pod>, container: string): SimulatedExit | undefined {
   const natural = runsToItsEnd(pod, container) ? { code: 0 } : undefined;

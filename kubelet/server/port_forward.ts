@@ -107,8 +107,8 @@ export function portsOf(texts: readonly string[]): number[] | null {
 }
 
 /**
- * Serves the legacy WebSocket protocol, with one connection per port in the URL. Port i uses channel 2i for data and 2i
- * + 1 for errors, and each channel starts with the two-byte port number.
+ * Serves the legacy WebSocket protocol, with one connection per port in the URL. Port i uses channel 2i for data and
+ * 2i + 1 for errors, and each channel starts with the two-byte port number.
  * @see kubernetes pkg/kubelet/cri/streaming/portforward/websocket.go
  */
 export async function forwardOverChannels(

@@ -1,4 +1,4 @@
-/** Starts the web worker that watches all nodes and pods and posts the changed cells to the page. */
+/** The web worker that watches all nodes and pods and posts the changed cells to the page. */
 import type { Node, Pod } from "../../../api/gen/types.ts";
 import { type Cell, Census } from "../core/census.ts";
 import { session } from "./data/api.ts";

@@ -1,4 +1,4 @@
-/** A Corefile directive as parsed from words, lines and braces, without interpretation. */
+/** Parses the syntax of a Corefile (words, lines and braces) without interpreting its directives. */
 
 export interface Directive {
   readonly name: string;

@@ -7,7 +7,7 @@ import { feed, fieldsOf, headOf, Http2Body, http2Over, isEmpty, sendData } from 
 import type { Watchdog } from "./watchdog.ts";
 import type { Wire } from "./wire.ts";
 
-/** Limits streams so that their windows fit in the connection's buffer and a slow client cannot stall the others. */
+/** Limits streams so that their windows fit in the connection's buffer and slow clients get no other stream reset. */
 const callsMax = Math.floor(http2Limits.heldBytesMax / http2Limits.streamWindowBytes);
 
 interface Link {

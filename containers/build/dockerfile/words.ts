@@ -1,7 +1,7 @@
 import { maxNesting, maxPatternLength, maxWordLength } from "../limits.ts";
 import { splitAtPattern, trimPattern } from "./string_patterns.ts";
 
-/** Thrown for invalid quoting or variable syntax in a Dockerfile word. */
+/** Splits and expands Dockerfile words, which support a shell's quotes and variables but no other shell syntax. */
 
 export class WordError extends Error {
   override readonly name = "WordError";

@@ -1,4 +1,4 @@
-/** A token of a glob in the syntax of Go's `filepath.Match`, extended with .dockerignore's `**`. */
+/** Matches file names against globs in the syntax of Go's `filepath.Match`, extended with .dockerignore's `**`. */
 
 type Token =
   | { readonly kind: "one"; readonly fits: (character: string) => boolean }

@@ -1,4 +1,4 @@
-/** Applies a `--chmod` value, which is octal or symbolic as in chmod(1). */
+/** Parses `--chmod` values, which are octal or symbolic as in chmod(1). */
 
 export type ModeChange = (mode: number, isDirectory: boolean) => number;
 

@@ -1,4 +1,4 @@
-/** The names of the informer indexes that the storage controllers use. */
+/** The informer indexes that the storage controllers use. */
 import { uniqueVolumeName, uniqueVolumePrefix } from "../../../api/csi.ts";
 import type { Node, PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from "../../../api/gen/types.ts";
 import { dig, texts } from "../../../api/json_value.ts";

@@ -28,7 +28,7 @@ export class CriBuiltIns {
     this.#roots = new BuiltInRoots({ ...parts, directory: `${dataDirectory}/built-in` }, deps);
   }
 
-  /** Looks up a built-in image. Returns null for `registry.k8s.io/pause` and for the host-programs image. */
+  /** Looks up a built-in image, except the host-programs image and `registry.k8s.io/pause`, which the runtime has. */
   find(image: string): BuiltInImage | null {
     const found = image.startsWith("sauropod.dev/")
       ? builtInImage(image, { ...this.#parts, cacheDirectory: "" })

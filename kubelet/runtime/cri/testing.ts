@@ -1,6 +1,6 @@
 /**
- * The files that a test containerd needs, from Debian's containerd, runc, containernetworking-plugins and
- * busybox-static. It gets its own directories, socket and pod network in the caller's network namespace.
+ * Runs containerd for tests, with its own directories, socket and pod network in the caller's network namespace. It
+ * needs the Debian packages containerd, runc, containernetworking-plugins and busybox-static.
  */
 import { requires } from "../../../platform/deno/test_tools.ts";
 

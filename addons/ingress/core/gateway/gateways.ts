@@ -111,7 +111,7 @@ function planSites(
   plan: Plan,
 ): void {
   const { gateway, source, listeners, refusal } = ours;
-  // Include listeners that lack a certificate, so that they keep their address and no other listener gets their hosts.
+  // Include listeners that lack a certificate, so the Gateway keeps its address and no other listener gets their hosts.
   const byPort = Map.groupBy(listeners.filter((each) => !refusal && !each.refusal), ({ spec }) => spec.port);
   if (own === undefined || byPort.size === 0) return;
   const service = services.wanted(
