@@ -13,7 +13,7 @@ import { inParallel } from "./workers.ts";
 export interface DashboardBenchOptions {
   readonly nodes: number;
   readonly pods: number;
-  /** Pods made or deleted a second. */
+  /** Pods created or deleted per second. */
   readonly rate: number;
   readonly rounds: number;
   readonly seconds: number;
@@ -23,7 +23,7 @@ export interface DashboardBenchOptions {
 const writers = 256;
 const stepMs = 100;
 
-/** The live map of a large cluster in Chromium: bench/METHOD.md. */
+/** Measures the live map of a large cluster in Chromium. See bench/METHOD.md. */
 export async function benchDashboard(input: DashboardBenchOptions, log: (line: string) => void) {
   if (chromium === null) throw new CliError(exitCode.failed, `Cannot measure: ${noChromium}`);
   const machine = await describeMachine();

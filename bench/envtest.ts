@@ -45,7 +45,7 @@ async function measure({ etcd, apiServer }: Subject, suite: readonly string[]): 
   return { ...figures, "suite, ms": performance.now() - startedMs };
 }
 
-/** The stand-ins beside the etcd and kube-apiserver on the PATH, in the order A B B A. */
+/** Compares Sauropod's envtest binaries with the etcd and kube-apiserver on the PATH, in the order A B B A. */
 export async function benchEnvtest(rounds: number, suite: readonly string[]): Promise<EnvtestResult> {
   const machine = await describeMachine();
   const [etcd, apiServer] = [await findOnPath("etcd"), await findOnPath("kube-apiserver")];

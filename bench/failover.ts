@@ -7,7 +7,7 @@ import { Latency, type Summary } from "./histograms.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine, type Machine } from "./machine.ts";
 
-/** The question, what is not measured, and every unit: METHOD.md. */
+/** METHOD.md describes what this benchmark measures, what it leaves out, and the units. */
 export interface FailoverOptions {
   readonly kills: number;
   /** Loops that each write one ConfigMap after the other. */
@@ -23,10 +23,10 @@ export interface FailoverResult {
   readonly kills: number;
   /** From the SIGKILL to the first acknowledgement of a write that began after it. */
   readonly gapMs: Summary;
-  /** All acknowledged writes, those that waited for a new leader among them. */
+  /** The latency of all acknowledged writes, including those that waited for a new leader. */
   readonly writeMs: Summary;
   readonly acknowledgedWrites: number;
-  /** No answer, or one that leaves open whether the write happened: neither lost nor kept counts against anyone. */
+  /** Writes with no response or an ambiguous one. They may be kept or lost without counting as a failure. */
   readonly unknownWrites: number;
   readonly lostAcknowledgedWrites: number;
 }
@@ -36,10 +36,10 @@ export interface FailoverRun {
   readonly latencies: Readonly<Record<string, Latency>>;
 }
 
-/** Between a full recovery and the next kill. */
+/** The pause between a full recovery and the next kill. */
 const restMs = 500;
 
-/** Brings up a cluster, kills its store's leader again and again while it is written to, takes it away. */
+/** Starts a cluster, repeatedly kills the store's leader under write load, and removes the cluster. */
 export async function benchFailover(options: FailoverOptions): Promise<FailoverRun> {
   const { kills, writers, controlPlanes, log } = options;
   const machine = await describeMachine();
@@ -59,7 +59,7 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
       repeat: kills,
       pace: { loops: writers },
       writesOnly: true,
-      // A name of its own each, so that an unknown outcome is never written again.
+      // Each write uses a new name, so a write with an unknown outcome is never overwritten.
       nextKey: () => `write-${written++}`,
       seed: 1,
       settleMs: restMs,

@@ -1,6 +1,6 @@
 import * as hdr from "hdr-histogram-js";
 
-/** Percentiles of one latency, in the unit that its name in the report says. */
+/** Percentiles of one latency. The unit is the suffix of the report field that holds the summary. */
 export interface Summary {
   readonly count: number;
   readonly mean: number;
@@ -30,7 +30,6 @@ export class Latency {
     this.#histogram.recordValue(Math.min(highestMicroseconds, Math.max(1, Math.round(milliseconds * 1_000))));
   }
 
-  /** @param unit of the result */
   summary(unit: "ms" | "us"): Summary {
     const scale = unit === "ms" ? 1_000 : 1;
     const value = (microseconds: number) => this.count === 0 ? 0 : Math.round(microseconds / scale * 1_000) / 1_000;
@@ -53,7 +52,7 @@ export class Latency {
     return this.#histogram.outputPercentileDistribution(5, 1_000);
   }
 
-  /** Milliseconds at evenly spaced powers of 1/(1 - share): the plot's points. */
+  /** Returns the points to plot: latencies in milliseconds at percentiles that are evenly spaced on a log scale. */
   curve(): { readonly percentile: number; readonly ms: number }[] {
     const points: { percentile: number; ms: number }[] = [];
     if (this.count === 0) return points;

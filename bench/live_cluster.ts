@@ -14,38 +14,38 @@ import { apiServerUrls } from "../cluster/model/topology.ts";
 import type { Platform, TlsIdentity } from "../platform/mod.ts";
 import { cpuSeconds } from "./machine.ts";
 
-/** A cluster for one run, in a home directory of its own that goes with it. */
+/** A cluster for one run. Disposing it also removes its temporary home directory. */
 export interface LiveCluster extends AsyncDisposable {
   readonly spec: ClusterSpec;
   readonly platform: Platform;
-  /** Through the balancer, as an administrator. */
+  /** An admin client that connects through the load balancer. */
   readonly client: RestClient;
-  /** A client of any apiserver that answers, without the balancer, like the components' own clients. */
+  /** A client that connects to any available apiserver, bypassing the load balancer as the components do. */
   readonly direct: RestClient;
-  /** The administrator's. */
+  /** The admin's TLS identity. */
   readonly tls: Required<TlsIdentity>;
-  /** One an apiserver. */
+  /** One transport per apiserver. */
   readonly transports: readonly ClosableTransport[];
-  /** The balancer's address: what a user's client dials. */
+  /** A transport to the load balancer, which is what a user's client connects to. */
   readonly balanced: ClosableTransport;
-  /** Pids by component's name, the supervisor's among them. */
+  /** Returns pids by component name, including the supervisor. */
   pids(): Promise<ReadonlyMap<string, number>>;
-  /** Whether the supervisor holds the component for ready. */
+  /** Returns whether the supervisor reports the component as ready. */
   isReady(component: string): Promise<boolean>;
   /** CPU seconds so far, by component. */
   cpu(): Promise<ReadonlyMap<string, number>>;
-  /** GET on the socket of a component's process; null when it does not answer. */
+  /** Sends a GET to a component's socket. Returns null if there is no response. */
   ask(component: string, path: string): Promise<string | null>;
 }
 
 export interface LiveClusterOptions {
   readonly controlPlanes: number;
-  /** Nodes with a simulated kubelet each; 0: the caller posts bare Node objects. */
+  /** The number of nodes with a simulated kubelet. With 0, the caller creates bare Node objects. */
   readonly hollowNodes: number;
-  /** Real nodes; absent: none. They need a network namespace around this process: see `containers/run.ts`. */
+  /** Real nodes, if any. This process must then run in its own network namespace: see `containers/run.ts`. */
   readonly workers?: WorkerOptions;
   readonly eventTtlMs?: number;
-  /** Processes take CPU profiles into this directory between two SIGUSR2. */
+  /** The directory for CPU profiles. SIGUSR2 starts and stops profiling in a process. */
   readonly profile?: string;
   readonly log: (line: string) => void;
 }
@@ -59,7 +59,7 @@ export interface WorkerOptions {
 
 const name = "bench";
 
-/** Starts it. Ctrl-C and SIGTERM, also half-way up, take it away and exit with 130. */
+/** Starts a cluster. Ctrl-C and SIGTERM, even during start-up, remove it and exit with code 130. */
 export async function startLiveCluster(options: LiveClusterOptions): Promise<LiveCluster> {
   const home = await Deno.makeTempDir({ prefix: "sauropod-bench-" });
   Deno.env.set("SAUROPOD_HOME", home);
@@ -141,7 +141,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
     };
   } catch (error) {
     if (removing === null) await remove();
-    else await new Promise(() => {}); // The interrupt's exit ends this process.
+    else await new Promise(() => {}); // The interrupt handler exits the process.
     disarm();
     throw error;
   }

@@ -1,6 +1,6 @@
 import { procStatField } from "../base/proc_stat.ts";
 
-/** The description of the machine, without which a figure means nothing. */
+/** The machine that a benchmark ran on, which is needed to interpret its figures. */
 export interface Machine {
   readonly cpu: string;
   readonly cores: number;
@@ -10,7 +10,7 @@ export interface Machine {
   readonly v8: string;
   /** This repository's commit, with `-dirty` if files differ from it. */
   readonly commit: string;
-  /** 1, 5 and 15 minutes, before the run: what else the machine was doing. */
+  /** The 1, 5 and 15 minute load averages before the run. */
   readonly loadAverage: readonly number[];
 }
 
@@ -43,7 +43,7 @@ async function commit(): Promise<string> {
   }
 }
 
-/** User and system time of a process so far, seconds; 0 once it has gone. */
+/** Returns a process's user plus system CPU seconds, or 0 if it has exited. */
 export function cpuSeconds(pid: number): number {
   try {
     const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);

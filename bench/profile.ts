@@ -3,7 +3,7 @@ import { poll } from "../platform/async/mod.ts";
 import type { LiveCluster } from "./live_cluster.ts";
 import { stageOf } from "./stages.ts";
 
-/** One frame of V8's `.cpuprofile`, as far as it is read here. */
+/** The fields of a V8 `.cpuprofile` node that this module reads. */
 interface ProfileNode {
   readonly id: number;
   readonly callFrame: { readonly functionName: string; readonly url: string; readonly lineNumber: number };
@@ -13,27 +13,27 @@ interface ProfileNode {
 interface CpuProfile {
   readonly nodes: readonly ProfileNode[];
   readonly samples: readonly number[];
-  /** Microseconds before each sample. */
+  /** The microseconds between each sample and the previous one. */
   readonly timeDeltas: readonly number[];
 }
 
 export interface HotFrame {
   readonly name: string;
-  /** In the function itself. */
+  /** Time spent in the function itself. */
   readonly selfMs: number;
-  /** In it and what it called. */
+  /** Time spent in the function and its callees. */
   readonly totalMs: number;
 }
 
 const writeWaitMs = 30_000;
 
-/** Starts profiles in the processes of components; the result stops them and waits until all are written. */
+/** Starts CPU profiling in the components. The returned function stops it and waits for the profile files. */
 export async function profileCluster(
   cluster: LiveCluster,
   directory: string,
   isWanted: (component: string) => boolean = () => true,
 ): Promise<() => Promise<string[]>> {
-  // Gateways start last, and a signal would end one that does not listen for it yet.
+  // Skip the etcd gateways: they start last, and the signal would kill one that has no handler yet.
   const pids = [...await cluster.pids()].filter(([name]) => !/^(supervisor|etcd-)/.test(name) && isWanted(name));
   const toggle = () => {
     for (const [, pid] of pids) Deno.kill(pid, "SIGUSR2");
@@ -42,12 +42,12 @@ export async function profileCluster(
   return async () => {
     toggle();
     const files = pids.map(([name]) => `${directory}/${name}.cpuprofile`);
-    await poll(realTime, { timeoutMs: writeWaitMs, intervalMs: 50 }, () => files.every(isWhole));
-    return files.filter(isWhole);
+    await poll(realTime, { timeoutMs: writeWaitMs, intervalMs: 50 }, () => files.every(isCompleteJson));
+    return files.filter(isCompleteJson);
   };
 }
 
-function isWhole(file: string): boolean {
+function isCompleteJson(file: string): boolean {
   try {
     JSON.parse(Deno.readTextFileSync(file));
     return true;
@@ -56,7 +56,7 @@ function isWhole(file: string): boolean {
   }
 }
 
-/** The functions in which a process spent its time, by their own; idle time is left out. */
+/** Returns the `count` functions with the most self time, excluding idle time. */
 export function hotFrames(profile: CpuProfile, count: number): { busyMs: number; frames: HotFrame[] } {
   const byId = new Map(profile.nodes.map((node) => [node.id, node]));
   const parents = new Map(profile.nodes.flatMap((node) => (node.children ?? []).map((child) => [child, node.id])));
@@ -90,8 +90,8 @@ function nameOf({ callFrame }: ProfileNode): string {
 }
 
 /**
- * Prints the stages of all processes together. It counts samples, since the time between two grows while a process
- * waits for a core.
+ * Prints each stage's share across all processes. It counts samples instead of time, because the sampling interval
+ * grows while a process waits for a core.
  */
 function printStages(directory: string): void {
   const counts = new Map<string, number>();

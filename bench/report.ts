@@ -1,7 +1,7 @@
 import { escapeHtml } from "../experiments/report_plots.ts";
 import type { Latency } from "./histograms.ts";
 
-/** A result with its histograms, as files: JSON, one .hgrm a latency, one HTML page that needs nothing else. */
+/** Writes a result as JSON, one .hgrm file per latency and a self-contained HTML page. */
 export async function writeReport(
   directory: string,
   name: string,
@@ -72,7 +72,7 @@ export interface Curve {
   readonly points: ReturnType<Latency["curve"]>;
 }
 
-/** Percentiles to the right in decades of 1/(1 - share), milliseconds upwards, both logarithmic. */
+/** Plots latency in milliseconds against percentile, with both axes logarithmic. */
 export function plot(curves: readonly Curve[]): string {
   const lines = curves.map(({ name, points }) => ({
     name,
@@ -88,11 +88,11 @@ interface LogPlot {
   /** `at` is the place on the horizontal axis, in any linear unit. */
   readonly lines: readonly { readonly name: string; readonly points: readonly { at: number; ms: number }[] }[];
   readonly ticks: readonly { readonly at: number; readonly label: string }[];
-  /** Each point gets a dot. */
+  /** Whether to draw a dot at each point. */
   readonly marked?: boolean;
 }
 
-/** Milliseconds upwards, logarithmic. */
+/** Draws an SVG line chart with milliseconds on a logarithmic vertical axis. */
 export function logPlot({ title, lines: given, ticks, marked = false }: LogPlot): string {
   const curves = given.filter(({ points }) => points.length > 0);
   const all = curves.flatMap(({ points }) => points.map(({ ms }) => Math.max(ms, 0.001)));

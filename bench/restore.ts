@@ -1,4 +1,4 @@
-/** `backup restore` against setting the same cluster up again, both by the commands that a user would run. */
+/** Compares `backup restore` with setting up the same cluster again, both through the CLI. */
 import { stringify } from "yaml";
 import { fetchedTool, kubectlTool } from "../cli/npm_tools.ts";
 import { fromUtf8 } from "../base/bytes.ts";
@@ -86,7 +86,7 @@ export async function benchRestore(rounds: number, log: (line: string) => void) 
         await timed("restore in place", () => cluster("backup", "restore", "backup"));
         await timed("down", () => cluster("down"));
         await timed("restore when empty", () => cluster("backup", "restore", "backup"));
-        // It fails for a pod that is only said to be Ready.
+        // The exec fails if the pod's status is Ready but its container is not running.
         await run(kubectl, ["exec", "deployment/web", "--", "/bin/true"]);
         await cluster("down");
       }

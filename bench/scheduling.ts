@@ -10,19 +10,19 @@ import { createNodes, loadPods, requireRoom, watchBound } from "./steady/pod_loa
 import { drainTimings, emptyLatencies } from "./steady/stage_times.ts";
 import { cpuSeconds, describeMachine, type Machine } from "./machine.ts";
 
-/** The question, what is not measured, and every unit: METHOD.md. */
+/** METHOD.md describes what this benchmark measures, what it leaves out, and the units. */
 export interface SchedulingOptions {
   readonly nodes: number;
   readonly pods: number;
-  /** Scheduled before the clock starts, as scheduler_perf's initPods. */
+  /** The number of pods scheduled before measuring starts, like scheduler_perf's initPods. */
   readonly initPods: number;
   readonly withKubelets: boolean;
-  /** Pods a second in an open loop; null: a closed loop of `concurrency` creations under way. */
+  /** Pods per second in an open loop, or null for a closed loop with `concurrency` creations in flight. */
   readonly rate: number | null;
   readonly concurrency: number;
   readonly controlPlanes: number;
   readonly seed: number;
-  /** Where CPU profiles of the measured part go, one a process; undefined: none are taken. */
+  /** If set, each process writes a CPU profile of the measured phase to this directory. */
   readonly profile?: string;
   readonly log: (line: string) => void;
 }
@@ -42,25 +42,25 @@ export interface SchedulingResult {
     readonly timers: string;
   };
   readonly machine: Machine;
-  /** Measured pods over the time from the first creation to the last one bound. */
+  /** The number of measured pods divided by the time from the first creation to the last binding. */
   readonly podsPerSecond: number;
   readonly elapsedMs: number;
   readonly bound: number;
-  /** Creation (open loop: when it was due) until a watch shows the pod with its node. */
+  /** The time from creation (in an open loop, from the due time) until a watch shows the pod bound. */
   readonly createToBoundMs: Summary;
-  /** Creation until the API server's answer. */
+  /** The time from creation until the API server's response. */
   readonly createMs: Summary;
-  /** In the scheduler's active queue. */
+  /** The time spent in the scheduler's active queue. */
   readonly queueMs: Summary;
   readonly decisionUs: Summary;
-  /** The Binding's POST. */
+  /** The latency of the Binding POST. */
   readonly bindMs: Summary;
   readonly cpu: {
     readonly secondsPerPod: number;
-    /** CPU milliseconds a pod, by kind of component; `bench` is the load generator itself. */
+    /** CPU milliseconds per pod by component kind. `bench` is the load generator itself. */
     readonly msPerPodByKind: Readonly<Record<string, number>>;
   };
-  /** Pods a node, over all nodes, the initial ones counted. */
+  /** Pods per node, including the initial pods. */
   readonly spread: { readonly min: number; readonly max: number; readonly mean: number; readonly deviation: number };
 }
 
@@ -69,7 +69,7 @@ export interface SchedulingRun {
   readonly latencies: Readonly<Record<string, Latency>>;
 }
 
-/** Brings up a cluster, measures, takes it away. */
+/** Starts a cluster, measures scheduling and removes the cluster. */
 export async function benchScheduling(options: SchedulingOptions): Promise<SchedulingRun> {
   const total = options.pods + options.initPods;
   if (!options.withKubelets) requireRoom(total, options.nodes);
@@ -145,7 +145,7 @@ export async function benchScheduling(options: SchedulingOptions): Promise<Sched
   return { result, latencies: { ...latencies } };
 }
 
-/** Reads every pod back: all of them have a node, and none has more than it holds. */
+/** Lists all pods, checks that `expected` of them are bound to existing nodes, and returns their spread. */
 async function placements(cluster: LiveCluster, expected: number): Promise<SchedulingResult["spread"]> {
   const perNode = new Map<string, number>();
   for (const node of (await cluster.client.list<Node>(nodesInfo)).items) perNode.set(node.metadata?.name ?? "", 0);

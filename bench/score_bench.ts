@@ -1,15 +1,16 @@
 /**
- * Question: how long do filter and score of one pod over all nodes take, in WASM SIMD and in TypeScript over the same
- * columns, and plugin by plugin over objects (upstream's way)?
- * Not measured: reading the API, the queue, binding, and writing changed columns (one node here, as after each bind).
- * Input: seeded random clusters of 100, 1,000 and 5,000 nodes with five pods each, 64 different pods in turn;
- * `alike` is WASM with the same pod again and again.
- * Three more rows time a whole decision: `decide` adds the choice and the record of the best nodes to `wasm`; `preempt` finds
- * the victims for a pod that fits nowhere, on full nodes with four pods each; `wave` does so while half of the nodes
- * are taken by nominated pods.
- * Each way's results (reasons, scores, winner) are hashed and compared.
+ * Measures the time to filter and score one pod against all nodes: in WASM SIMD, in TypeScript over the same columns,
+ * and plugin by plugin over objects, as upstream does. It excludes API reads, the queue, binding and writing changed
+ * columns (one node here, as after each bind).
  *
- *     deno run -A bench/score_bench.ts [--json] [--quick]
+ * The input is seeded random clusters of 100, 1,000 and 5,000 nodes with five pods each, and 64 different pods. The
+ * results (reasons, scores, winner) of all implementations are hashed and compared. Further rows:
+ * - `alike`: WASM with the same pod repeated.
+ * - `decide`: `wasm` plus choosing a node and recording the best ones.
+ * - `preempt`: finding victims for a pod that fits nowhere, on full nodes with four pods each.
+ * - `wave`: `preempt` while nominated pods occupy half of the nodes.
+ *
+ * Usage: `deno run -A bench/score_bench.ts [--json] [--quick]`
  */
 import { crc32c } from "../base/crc32c.ts";
 import { prng } from "../base/prng.ts";
@@ -36,7 +37,7 @@ export interface ScoreResult {
   readonly hash: number;
 }
 
-/** Ordinary nodes and pods: what a real cluster mostly holds. */
+/** Builds a snapshot of typical nodes and pods. */
 function cluster(count: number): Snapshot {
   const random = prng(seed);
   const snapshot = new Snapshot();
@@ -55,7 +56,7 @@ function cluster(count: number): Snapshot {
   return snapshot;
 }
 
-/** Pods as ReplicaSets make them: few signatures, no host ports. */
+/** Returns pods like those of ReplicaSets, with few distinct signatures and no host ports. */
 function candidates() {
   const random = prng(seed + 1);
   return Array.from({ length: 64 }, (_, i) => {
@@ -88,9 +89,9 @@ function measure(way: ScoreResult["way"], evaluator: Evaluator, count: number, q
   const deps = { evaluator, random: prng(seed) };
   let moves = 0;
   const times = time(podsPerRound, quick, (i) => {
-    // One node changed since the last pod, as a bind changes it.
+    // Change one node between pods, as a bind does.
     const name = `node-${i % count}`;
-    // Under one key again and again, V8's Map gets slower with each time.
+    // Use a new key each time, because V8's Map slows down when one key is repeatedly deleted and added.
     snapshot.removePod(`${moves}`);
     snapshot.setPod({ ...touched, uid: `${++moves}` }, name);
     const next = pods[way === "alike" ? 0 : i % pods.length] ?? touched;
@@ -102,8 +103,8 @@ function measure(way: ScoreResult["way"], evaluator: Evaluator, count: number, q
 }
 
 /**
- * The victims are put back at once, so that the cluster stays full. The hash is of their names.
- * @param way `wave`: in the middle of many preemptions, when every other node has been cleared for a nominated pod
+ * Measures preemption. Victims are restored at once so that the cluster stays full; the hash covers their names.
+ * @param way with `wave`, every second node has already been cleared for a nominated pod
  */
 function measurePreemption(way: "preempt" | "wave", count: number, quick: boolean): ScoreResult {
   const urgentPod = (name: string) =>
@@ -138,13 +139,13 @@ function time(podsPerRound: number, quick: boolean, onePod: (i: number) => void)
     for (let i = 0; i < podsPerRound; i++) onePod(i);
     rounds.push(((performance.now() - start) * 1000) / podsPerRound);
   }
-  // The first rounds warm the compiler up.
+  // Discard the first third of the rounds as JIT warm-up.
   const sorted = rounds.slice(Math.floor(rounds.length / 3)).sort((a, b) => a - b);
   const at = (share: number) => sorted[Math.floor(share * (sorted.length - 1))] ?? 0;
   return { microseconds: at(0.5), microsecondsMin: at(0), microsecondsMax: at(1), podsPerRound };
 }
 
-/** @throws when the ways disagree */
+/** @throws if the evaluators produce different results */
 export function run(options: { readonly quick: boolean }): ScoreResult[] {
   const results: ScoreResult[] = [];
   for (const count of options.quick ? [100, 1000] : [100, 1000, 5000]) {

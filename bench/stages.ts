@@ -1,4 +1,4 @@
-/** The stages of a write, by `function file:line` of the frames that begin them. The innermost such frame has the sample. */
+/** The stages of a write, with patterns for `function file:line`. A sample counts for its innermost matching frame. */
 const stages: readonly (readonly [string, RegExp])[] = [
   ["collector", /^\(garbage collector\)/],
   ["decode", /^decodeBody /],
@@ -18,7 +18,7 @@ const stages: readonly (readonly [string, RegExp])[] = [
   ["sockets, TLS, HTTP/2", / (http2\/\w+|deno\/(wire|http2_requests|frame_connection)|internal_binding\/tls_wrap)\.ts/],
 ];
 
-/** @param stack innermost first */
+/** @param stack frame names, innermost first */
 export function stageOf(stack: readonly string[]): string {
   for (const frame of stack) {
     const found = stages.find(([, begins]) => begins.test(frame));

@@ -1,8 +1,8 @@
-/** Parts of a benchmark that can be run by themselves. Apart from what runs them: help names them without loading that. */
+/** Benchmark steps that can be run individually. They are listed here so that `--help` does not load their code. */
 
 export const storeSteps = ["start", "put", "put64", "get", "watch", "kill", "stop", "memory"] as const;
 export type StoreStep = typeof storeSteps[number];
-/** Memory takes a minute a run. */
+/** `memory` is excluded because it takes a minute per run. */
 export const defaultStoreSteps: readonly StoreStep[] = storeSteps.filter((step) => step !== "memory");
 
 export const apiSteps = ["create", "list", "fanout", "memory", "definitions", "kill"] as const;

@@ -3,7 +3,7 @@ import { createClock, createTimers } from "../platform/deno/clock.ts";
 
 export const realTime = { clock: createClock(), timers: createTimers() };
 
-/** Runs `call` for 0 to count - 1, `width` at once: a closed loop. */
+/** Runs `call` for each index from 0 to count - 1, with at most `width` calls in flight. */
 export async function inParallel(
   count: number,
   width: number,

@@ -14,7 +14,7 @@ import type { ProbeRecord } from "./probes.ts";
 import { gapAfter, isAckedWrite } from "./strikes.ts";
 import { judgeWatches, type WatchedEvent, type WatchRecord, type WatchVerdict } from "./watchers.ts";
 
-/** Milliseconds, three significant digits; null when there was no sample. */
+/** Percentiles in milliseconds with three significant digits. They are null if there are no samples. */
 export interface Percentiles {
   readonly count: number;
   readonly p50: number | null;
@@ -23,24 +23,24 @@ export interface Percentiles {
   readonly max: number | null;
 }
 
-/** One fault's timeline, milliseconds after it; null: did not happen (or not within the experiment). */
+/** One fault's timeline, in milliseconds since the fault. Null means the event did not occur during the experiment. */
 export interface RunTimeline {
   readonly target: string;
   readonly newLeader: string | null;
-  /** The last write acknowledged before the pause was acknowledged then; negative: before the fault. */
+  /** When the last write before the pause was acknowledged. It is negative if that preceded the fault. */
   readonly lastAckMs: number | null;
-  /** From the members' own notes, until the first one leads. */
+  /** The events that the members logged until the first of them became leader. */
   readonly notes: readonly MemberNote[];
-  /** The first operation that failed or was late was due then. */
+  /** When the first failed or late operation was due. */
   readonly firstTroubleMs: number | null;
   readonly newLeaderMs: number | null;
-  /** The first write sent after the fault was acknowledged. */
+  /** When a write sent after the fault was first acknowledged. */
   readonly firstAckMs: number | null;
-  /** Every watcher had seen a write acknowledged after the fault. */
+  /** When every watcher had seen a write acknowledged after the fault. */
   readonly watchesResumedMs: number | null;
   /** The longest pause between two acknowledged writes that touches the fault's window. */
   readonly unavailableMs: number | null;
-  /** The first pod made after the fault was bound, or the first ReplicaSet had its pod. */
+  /** When a pod created after the fault was first bound, or a ReplicaSet first had its pod. */
   readonly firstProbeMs: number | null;
 }
 
@@ -56,11 +56,11 @@ export interface Recording {
   readonly shed: number;
   readonly watches: readonly WatchRecord[];
   readonly probes: readonly ProbeRecord[];
-  /** The history as it is told at the end; null: only the watchers know. */
+  /** The event history replayed after the run. If null, only the watchers' events are available. */
   readonly replayed: readonly Omit<WatchedEvent, "at">[] | null;
 }
 
-/** The JSON report: docs/chaos.md tells each field. */
+/** The JSON report. docs/chaos.md describes each field. */
 export interface Report {
   readonly subject: string;
   readonly scenario: Scenario;
@@ -69,12 +69,12 @@ export interface Report {
   readonly load: { readonly operationsPerSecond: number; readonly operations: number; readonly shed: number };
   readonly timers: string;
   readonly cores: number;
-  /** The headline: fault to the first acknowledged write (or bind, or reconcile). */
+  /** The main figure: the time from the fault to the first acknowledged write, bind or reconcile. */
   readonly gapMs: Percentiles;
   readonly unavailableMs: Percentiles;
   readonly newLeaderMs: Percentiles;
   readonly watchesResumedMs: Percentiles;
-  /** From the moment an operation was due. */
+  /** Latencies, measured from each operation's due time. */
   readonly latencyMs: Readonly<
     Record<"before" | "during" | "after", { writes: Percentiles; reads: Percentiles; probes: Percentiles }>
   >;
@@ -87,18 +87,18 @@ export interface Report {
     readonly verdict: LinearizabilityResult["verdict"];
     readonly operations: number;
     readonly checkMs: number;
-    /** The shortest failing part, drawn; null when green. */
+    /** A drawing of the shortest non-linearizable part of the history, or null if there is none. */
     readonly counterexample: string | null;
-    /** The same part as it was recorded. */
+    /** The recorded operations of the counterexample. */
     readonly failing: readonly RegisterOperation[] | null;
   };
-  /** Undecided: nothing bad was seen, and whether some order explains the history is not known. */
+  /** `undecided` means that no violation was found, but the linearizability check was inconclusive. */
   readonly conclusion: "green" | "red" | "undecided";
   readonly green: boolean;
   readonly runs: readonly RunTimeline[];
 }
 
-/** Latencies in microseconds up to ten minutes. Timed from when each was due, so nothing is left to correct. */
+/** Creates a histogram of up to ten minutes in microseconds. Timing from the due time avoids coordinated omission. */
 function histogram(): Histogram {
   return build({ lowestDiscernibleValue: 1, highestTrackableValue: 600_000_000, numberOfSignificantValueDigits: 3 });
 }
@@ -120,7 +120,7 @@ export function checkedHistory(operations: readonly LoadRecord[]): RegisterOpera
     .filter((each) => !(each.action.kind === "get" && each.outcome.kind === "unknown"));
 }
 
-/** @param stepsMax of the checker, before it says that it does not know */
+/** @param stepsMax the number of steps after which the linearizability checker gives up */
 export function analyse(recording: Recording, stepsMax = defaultStepsMax): Report {
   const { operations, faults, watches, probes } = recording;
   const history = checkedHistory(operations);
@@ -176,7 +176,7 @@ export function analyse(recording: Recording, stepsMax = defaultStepsMax): Repor
   };
 }
 
-/** Acknowledged writes that the replayed history (else: no watcher) has, with their own value at their own version. */
+/** Counts acknowledged writes whose version and value are missing from the replay or, without one, from all watches. */
 function countLost({ operations, watches, replayed }: Recording): number {
   const name = (version: string, key: string, value: string) => `${version} ${key} ${value}`;
   const kept = new Set(
@@ -225,7 +225,7 @@ function timeline(fault: FaultRecord, until: number, recording: Recording): RunT
   };
 }
 
-/** The longest time between two acknowledgements of writes, of which the first came before `until` and the second after `from`. */
+/** Returns the longest interval between two write acknowledgements that overlaps the range `from` to `until`. */
 function longestPause(
   operations: readonly LoadRecord[],
   from: number,
@@ -255,7 +255,7 @@ function latencies(
   const of = (phase: "before" | "during" | "after") => {
     const inPhase = operations.filter((each) => phaseOf(each.dueAt) === phase);
     const reads = inPhase.filter((each) => each.operation.action.kind === "get" && each.error === null);
-    // A refused write is answered as fast as one that took effect, but it is not what a user waits for.
+    // Count only acknowledged writes, because users wait for a write to succeed, not to be rejected.
     const writes = inPhase.filter(isAckedWrite);
     const latency = (each: LoadRecord) => each.operation.returnedAt - each.dueAt;
     const done = probes.filter((each) => phaseOf(each.dueAt) === phase);

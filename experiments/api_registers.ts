@@ -5,12 +5,12 @@ import { ApiError, TransportError } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
 import type { Known, LiveAction, OperationResult, Registers } from "./registers.ts";
 
-/** A ConfigMap of the experiment: one value, by which a version is known. */
+/** A ConfigMap used as a register. Its single value identifies the write that produced it. */
 export interface Register extends KubeObject {
   data?: { value?: string };
 }
 
-/** Registers that are ConfigMaps of one namespace, written on condition of their resourceVersion. */
+/** Implements registers as ConfigMaps in one namespace, using resourceVersion for conditional writes. */
 export function apiRegisters(client: RestClient, namespace: string): Registers {
   return {
     async perform(key, action, known) {
@@ -20,13 +20,13 @@ export function apiRegisters(client: RestClient, namespace: string): Registers {
         if (object === null || version === null) return { kind: "done", known: null, version };
         return { kind: "done", known: { value: object.data?.value ?? "", version }, version };
       } catch (cause) {
-        return answerOf(cause, action);
+        return resultOfError(cause, action);
       }
     },
   };
 }
 
-/** The object afterwards; null when there is none. */
+/** Performs the action and returns the resulting object, or null if there is none. */
 async function perform(
   client: RestClient,
   namespace: string,
@@ -61,8 +61,8 @@ async function perform(
   }
 }
 
-/** 404 and 409 are answers: the condition did not hold. Everything else leaves open what happened. */
-function answerOf(cause: unknown, action: LiveAction): OperationResult {
+/** Classifies an error. For a write, 404 and 409 mean that the condition failed; otherwise the outcome is unknown. */
+function resultOfError(cause: unknown, action: LiveAction): OperationResult {
   if (cause instanceof ApiError) {
     if (action.kind !== "get" && (cause.code === 404 || cause.code === 409)) {
       return { kind: "refused", missing: cause.code === 404 };

@@ -17,13 +17,13 @@ import { startProbes } from "./probes.ts";
 import type { Subject } from "./subject.ts";
 import { watchConfigMaps } from "./watchers.ts";
 
-/** Where schedulers and controller managers agree on who leads. */
+/** The leader election Lease of the component that each scenario kills. */
 const electionLeases: Readonly<Partial<Record<Scenario, string>>> = {
   "scheduler-kill": "kube-scheduler",
   "controller-kill": "kube-controller-manager",
 };
 
-/** A cluster as its users see it: ConfigMaps written and watched through all apiservers. */
+/** Returns a subject that tests a cluster through its API, by writing and watching ConfigMaps on all apiservers. */
 export function apiSubject(spec: ClusterSpec, platform: Platform): Subject {
   const { clock, timers } = platform;
   // The host reaches a rootless cluster through one port forward, which leads to the balancer.
@@ -49,7 +49,7 @@ export function apiSubject(spec: ClusterSpec, platform: Platform): Subject {
   };
 }
 
-/** The part of a subject that writes and watches ConfigMaps, in a namespace of its own, through these apiservers. */
+/** Returns the clients and watchers of a subject. They use ConfigMaps in a new namespace on the given apiservers. */
 export function apiUsers(urls: readonly string[], tls: Partial<TlsIdentity>, platform: Platform) {
   const namespace = `chaos-${platform.random.uuid().slice(0, 8)}`;
   const { clients, pinned, admin, close } = connect(urls, tls, platform);
@@ -60,7 +60,7 @@ export function apiUsers(urls: readonly string[], tls: Partial<TlsIdentity>, pla
       const from = (await admin.list(configMaps, { namespace })).metadata.resourceVersion ?? "";
       return pinned.map((client) => ({ from, ...watchConfigMaps(client, namespace) }));
     },
-    // An apiserver's watch cache keeps a window, and a watch over three of them is what the judges have already.
+    // No replay: the watch cache keeps only a window of history, and the watchers already cover the apiservers.
     replay: () => Promise.resolve(null),
   };
   return { users, namespace, admin, close };
@@ -80,13 +80,13 @@ function electionOf(scenario: Scenario, client: RestClient): Election | null {
 }
 
 /**
- * Clients over all apiservers: `clients` begin on different ones and fail over; `pinned` likewise, for watchers; `admin`
- * for everything else.
+ * Creates clients that each start on a different apiserver and fail over: `clients` for the load and `pinned` for
+ * watchers. `admin` is for everything else.
  */
 function connect(urls: readonly string[], tls: Partial<TlsIdentity>, platform: Platform) {
   const options = { tls, requestTimeoutMs: limits.requestTimeoutMs };
   const rotated = (i: number) => [...urls.slice(i), ...urls.slice(0, i)];
-  // Each begins at the first of its list, rather than at a random one.
+  // Makes each transport start with its first endpoint instead of a random one.
   const first = { ...platform, random: { next: () => platform.random.next(), int: () => 0 } };
   const transports = [...urls, ...urls, ""].map((_, i) => {
     return createTransport({ ...options, endpoints: rotated(i % urls.length) }, first);

@@ -21,18 +21,18 @@ export interface Target {
 
 export type Leader = { readonly at: number; readonly name: string };
 
-/** How the scenario finds whom to hit and who came after, where the supervisor does not know. */
+/** Identifies the current and the next leader of a component whose leadership the supervisor does not track. */
 export interface Election {
   holder(): Promise<string>;
-  /** A holder that has renewed since `sinceWall`; "" while there is none. */
+  /** Returns a holder that has renewed the Lease since `sinceWall`, or "" if there is none yet. */
   successor(sinceWall: number): Promise<string>;
 }
 
-/** Breaks one live cluster of ours, and knows what it has broken. */
+/** Injects faults into a live Sauropod cluster and tracks them so that they can be healed. */
 export class Breaker {
   readonly #spec: ClusterSpec;
   readonly #platform: Platform;
-  /** Names this run in the fault table, so that healing it leaves what others broke. */
+  /** Identifies this run in the fault table, so that healing does not remove other runs' faults. */
   readonly #owner: string;
   readonly #paused = new Map<string, number>();
   #faulty = false;
@@ -79,7 +79,7 @@ export class Breaker {
     await askFaults(this.#spec.name, { kind: "add", links, disks: [] }, this.#platform);
   }
 
-  /** Every link between members gets slow and loses segments. */
+  /** Adds latency and packet loss to every link between members. */
   async disturb(condition: { delayMs: number; jitterMs: number; lossRate: number }): Promise<void> {
     const stores = processesOf(this.#spec).filter((each) => each.kind === "store");
     const links = rulesBetween(stores.map((each) => [each]), { cut: false, ...condition }, {
@@ -153,7 +153,7 @@ export class Breaker {
     });
   }
 
-  /** One fault of the scenario, from the choice to the healing. */
+  /** Injects one fault of the scenario: chooses the target, applies the fault and heals it. */
   async inject(
     scenario: Scenario,
     election: Election | null,
@@ -195,7 +195,7 @@ export class Breaker {
     }
   }
 
-  /** When a leader other than the targets (or one of them, started again or elected anew) was seen; null on abort. */
+  /** Waits for a new leader, which may be a restarted or re-elected target. Returns null on abort. */
   async #awaitLeader(
     targets: readonly Target[],
     election: Election | null,

@@ -8,7 +8,7 @@ export interface Comparison {
   readonly green: boolean;
 }
 
-/** Green when the first report, which is ours, is. */
+/** Combines reports. The result is green if the first report, Sauropod's, is green. */
 export function compare(reports: readonly Report[]): Comparison {
   return { reports, green: reports[0]?.green ?? false };
 }
@@ -19,7 +19,7 @@ export interface ComparisonRow {
   readonly cells: readonly string[];
 }
 
-/** The table: a column for each subject. */
+/** Returns the table's rows, with one cell per subject. */
 export function comparisonRows({ reports }: Comparison): ComparisonRow[] {
   const row = (what: string, cell: (report: Report) => string): ComparisonRow => ({ what, cells: reports.map(cell) });
   const spread = (what: string, of: (report: Report) => Percentiles) =>

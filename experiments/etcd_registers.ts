@@ -2,7 +2,7 @@ import * as limits from "./limits.ts";
 import type { LiveAction, OperationResult, Registers } from "./registers.ts";
 import type { OpenWatch } from "./watchers.ts";
 
-/** etcd's JSON gateway: what its gRPC says, with bytes in base64 and 64-bit numbers as text. */
+/** etcd's JSON gateway mirrors its gRPC API, with bytes in base64 and 64-bit numbers as strings. */
 
 function base64(text: string): string {
   return btoa(text); // our keys and values are ASCII
@@ -18,7 +18,7 @@ function listOf(value: unknown): readonly Json[] {
   return Array.isArray(value) ? value.map(fieldsOf) : [];
 }
 
-/** One call to one member. @throws TypeError when it could not be reached or did not answer in time */
+/** Sends one request to one member. @throws TypeError if the member is unreachable or times out */
 export async function callEtcd(
   url: string,
   path: string,
@@ -38,12 +38,12 @@ export async function callEtcd(
   }
 }
 
-/** The member answered, with an error. */
+/** An error response from a member. */
 class EtcdError extends Error {
   override readonly name = "EtcdError";
 }
 
-/** Registers that are keys of an etcd. A member that refuses the connection has not been sent anything: the next is tried. */
+/** Implements registers as etcd keys. A refused connection has sent nothing, so it is retried on the next member. */
 export function etcdRegisters(urls: readonly string[], prefix: string): Registers {
   let at = 0;
 
@@ -108,11 +108,11 @@ function conditional(key: string, action: Exclude<LiveAction, { kind: "get" }>):
   }
 }
 
-/** Watches by one member after the other, beginning with the first of `urls`. */
+/** Returns a watch opener that starts with the first of `urls` and moves to the next member after a failure. */
 export function watchEtcd(urls: readonly string[], prefix: string): OpenWatch {
   let at = 0;
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
-  // A header's revision is the store's, not the batch's: while a watch catches up it says nothing of what was told.
+  // Progress is not reported: a header holds the store's revision, which is ahead of a watch that is catching up.
   return async (from, onEvent, _onProgress, signal) => {
     const create = { key: base64(prefix), range_end: base64(end), start_revision: `${Number(from) + 1}` };
     try {
@@ -134,15 +134,15 @@ export function watchEtcd(urls: readonly string[], prefix: string): OpenWatch {
         }
       }
     } catch {
-      at++; // that member is gone, or the watch was ended
+      at++; // The member is down or the watch was aborted.
     }
     return "ended";
   };
 }
 
 /**
- * Ends when `signal` aborts, by cancelling the body itself: fetch() holds its signal weakly and has been seen to miss the
- * abort of a watch that outlived a garbage collection, which then was never told to end.
+ * Yields the body's lines, and cancels the body when `signal` aborts. fetch() holds its signal weakly and can miss an
+ * abort after a garbage collection, which would leave the watch open.
  */
 async function* linesOf(body: ReadableStream<Uint8Array> | null, signal: AbortSignal): AsyncGenerator<string> {
   if (body === null) return;

@@ -12,7 +12,6 @@ import { replayWatch } from "./watchers.ts";
 
 export { etcdVersion } from "../store/etcd/test_etcd.ts";
 
-/** Milliseconds. */
 export interface EtcdTimers {
   readonly heartbeatMs: number;
   readonly electionMs: number;
@@ -23,11 +22,11 @@ interface Member extends EtcdMember {
   stopped: boolean;
 }
 
-/** As our supervisor: at once. */
+/** The restart delay, which is near zero like that of Sauropod's supervisor. */
 const restartMs = 20;
 const graceMs = 2_000;
 
-/** Three etcd processes on loopback, in a directory of their own that goes with them, through their JSON gateways. */
+/** Starts three etcd processes on loopback in a temporary directory, accessed through their JSON gateways. */
 export async function etcdSubject(title: string, timers: EtcdTimers, platform: Platform): Promise<Subject> {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-etcd-" });
   const { heartbeatMs, electionMs } = timers;
@@ -54,7 +53,7 @@ export async function etcdSubject(title: string, timers: EtcdTimers, platform: P
     return answers.find((each) => each.leads)?.member ?? null;
   }
 
-  /** @throws CliError after {@linkcode limits.recoveryMaxMs}, with what was waited for */
+  /** Polls until `what` returns a value. @throws CliError after {@linkcode limits.recoveryMaxMs} */
   async function until<T>(words: string, what: () => Promise<T | null>, signal: AbortSignal | null): Promise<T> {
     const options = { timeoutMs: limits.recoveryMaxMs, intervalMs: limits.leaderPollMs, signal: signal ?? undefined };
     const found = await poll(platform, options, what);
@@ -111,7 +110,7 @@ export async function etcdSubject(title: string, timers: EtcdTimers, platform: P
       const struck = target.process;
       const at = platform.clock.monotonic();
       const pid = struck?.pid ?? 0;
-      // One that was killed is started again at once, and its log is as good as anybody's: it may well be the next.
+      // A killed member restarts at once with an up-to-date log, so it may become the next leader itself.
       const successor = async () => {
         const found = await leader();
         return found === target && target.process === struck ? null : found;

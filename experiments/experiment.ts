@@ -17,13 +17,13 @@ export interface ExperimentConfig {
   readonly rate: number;
   readonly seed: number;
   readonly onRun: (run: number, fault: FaultRecord) => void;
-  /** An operation of the load has ended. */
+  /** Called when an operation of the load has completed. */
   readonly onRecord?: (record: LoadRecord) => void;
-  /** Ends it early; what was broken is healed all the same. */
+  /** Aborts the experiment. Injected faults are still healed. */
   readonly signal: AbortSignal;
 }
 
-/** Breaks `subject` `repeat` times under load and returns what was seen. Closes it, which heals it, also when it throws. */
+/** Injects `repeat` faults into `subject` under load and returns the recording. Always closes and heals the subject. */
 export async function runExperiment(
   subject: Subject,
   config: ExperimentConfig,
@@ -41,7 +41,7 @@ export async function runExperiment(
     const { faults, operations, shed } = await strikeUnderLoad(subject, { ...config, pace }, platform);
     await probes?.stop();
     const acknowledged = operations.map((each) => each.resourceVersion ?? "").reduce(latest, watching[0]?.from ?? "");
-    // A delete through the API, and a write of unknown outcome, have versions that only watchers know.
+    // Only watchers learn the versions of API deletes and of writes with an unknown outcome.
     const newest = () =>
       watchers.map(({ record }) => record.events.at(-1)?.resourceVersion ?? "").reduce(latest, acknowledged);
     const drain = { timeoutMs: limits.drainMs, intervalMs: 20, signal: config.signal };

@@ -1,44 +1,44 @@
-/** Objects that writers and readers share: few, so that they contend; enough that each is rarely in conflict. */
+/** The number of shared objects: few enough for contention, but enough that conflicts are rare. */
 export const keys = 8;
-/** Operations under way at once; beyond it they are counted as shed, never silently skipped. */
+/** The maximum number of operations in flight. Further ones are dropped and counted as shed. */
 export const underWayMax = 2_000;
 /** How often due operations are sent; each is timed from the moment it was due. */
 export const pacePeriodMs = 5;
-/** Reads of a doubted server beside the load, each such period: a deposed leader may be believed for milliseconds only. */
+/** Extra reads per pace period from a possibly deposed leader, which may serve stale data for only milliseconds. */
 export const doubtedReads = 2;
-/** Operations of one experiment, so that the history fits in memory. */
+/** The maximum number of operations recorded per experiment, so that the history fits in memory. */
 export const operationsMax = 200_000;
 export const rateMax = 2_000;
 export const repeatMax = 200;
-/** One request may take this long; a write that takes longer has an unknown outcome. */
+/** The request timeout. A write that times out has an unknown outcome. */
 export const requestTimeoutMs = 5_000;
-/** Undisturbed load before the first fault and between recovery and the next fault. */
+/** The duration of undisturbed load before the first fault and after each recovery. */
 export const settleMs = 1_500;
 /** Operations due within this time after a fault are "during". */
 export const duringMs = 1_000;
-/** A read of one member alone may take this long: while that member is gone it says nothing. */
+/** The timeout of a read pinned to one member, which does not respond while it is down. */
 export const pinnedTimeoutMs = 1_000;
-/** This much of each member's log is searched for the notes about one fault. */
+/** The number of bytes at the end of each member's log that are searched for role changes. */
 export const notesBytesMax = 256 * 1024;
-/** How long a paused component stays paused, and a partition a partition. */
+/** The duration of a pause or a partition. */
 export const pauseMs = 2_000;
-/** A component that is not back by then fails the experiment. */
+/** The experiment fails if a component takes longer than this to recover. */
 export const recoveryMaxMs = 30_000;
-/** How often the supervisor or a Lease is asked who leads: the resolution of "new leader". */
+/** The interval for polling the current leader, which is the resolution of the "new leader" figure. */
 export const leaderPollMs = 10;
 /** How long watchers may take, after the load ended, to see the last write. */
 export const drainMs = 5_000;
 export const watchRetryMs = 20;
-/** Pods (or ReplicaSets) made while waiting for a scheduler (or controller manager): one every so often. */
+/** The interval between the probe pods or ReplicaSets that test the scheduler or controller manager. */
 export const probePeriodMs = 50;
-/** The namespace must be gone by then. */
+/** The timeout for deleting the experiment's namespace. */
 export const cleanUpMs = 20_000;
 /** A write later than this, or than three times the undisturbed p99, counts as late. */
 export const lateMs = 50;
-/** One question to an etcd member about who leads. */
+/** The timeout of a status request to an etcd member. */
 export const etcdStatusMs = 500;
-/** How long a lost machine stays off: past the time in which clients, Leases and its Node give it up. */
+/** How long a lost machine stays off. It exceeds the timeouts of clients, Leases and its Node. */
 export const machineOffMs = 13_000;
-/** One command of the CLI on a machine, and the wait until three machines are ready. */
+/** The timeouts for one CLI command on a machine, and for three machines to become ready. */
 export const machineCommandMs = 240_000;
 export const machinesReadyMs = 60_000;

@@ -9,53 +9,52 @@ import type { Known, LiveAction, OperationResult, Registers } from "./registers.
 /** One operation as the load generator saw it. Times are monotonic milliseconds. */
 export interface LoadRecord {
   readonly operation: RegisterOperation;
-  /** When it was due. Latency counts from here, so a stalled generator or server cannot hide its own delay. */
+  /** When the operation was due. Latency counts from here, so that a stalled generator or server cannot hide delay. */
   readonly dueAt: number;
-  /** The version that an acknowledged write made; null where the answer names none. */
+  /** The version created by an acknowledged write, or null if the response has none. */
   readonly resourceVersion: string | null;
   /** The error for the table of errors; null if the response was a definite yes or no. */
   readonly error: string | null;
-  /** It was never carried out: no part of the history. */
+  /** Whether the operation was certainly never executed, which excludes it from the history. */
   readonly untried: boolean;
 }
 
 export interface OpenLoop {
   readonly perSecond: number;
-  /** How often what is due is sent; {@linkcode limits.pacePeriodMs} when left out. */
+  /** The interval at which due operations are sent. Default: {@linkcode limits.pacePeriodMs}. */
   readonly everyMs?: number;
 }
 
 export interface LoadConfig {
   /**
-   * Open loop: operations a second, whether or not earlier ones were answered. Closed: so many loops, each of which sends
-   * the next when it has its answer.
+   * An open loop sends at a fixed rate regardless of responses. Each of `loops` closed loops waits for its response
+   * before it sends again.
    */
   readonly pace: OpenLoop | { readonly loops: number };
-  /** No reads. */
   readonly writesOnly?: boolean;
   readonly seed: number;
-  /** Chooses the key of the next operation. @param draw an integer below its argument */
+  /** Chooses the key of the next operation. @param draw returns a random integer below `bound` */
   readonly nextKey: (draw: (bound: number) => number) => string;
   readonly onRecord: (record: LoadRecord) => void;
-  /** Returns the member that is read beside the load: see {@linkcode limits.doubtedReads}. */
+  /** Returns a possibly deposed leader that gets extra reads. See {@linkcode limits.doubtedReads}. */
   readonly doubted?: () => Registers | null;
 }
 
 export interface Load {
-  /** Operations that were due while too many were under way. */
+  /** The number of operations dropped because too many were in flight. */
   readonly shed: number;
   readonly sent: number;
-  /** Operations without an answer so far, of the keys that match. */
+  /** Returns the number of operations in flight on the matching keys. */
   underWay(matches: (key: string) => boolean): number;
-  /** The load will never use keys that match again. */
+  /** Drops the state of matching keys, which must not be used again. */
   forget(matches: (key: string) => boolean): void;
-  /** Sends no more, waits for the answers. */
+  /** Stops sending and waits for outstanding responses. */
   stop(): Promise<void>;
 }
 
 /**
- * In an open loop operation i is due at i / rate. Half are reads; the rest
- * swap a value on condition of what was last seen, now and then overwrite or delete, and create what is missing.
+ * Starts the load. In an open loop, operation i is due at i / rate. Half are reads. The rest are mostly
+ * compare-and-swaps on the last seen value, with some overwrites and deletes, and creates of missing keys.
  */
 export function startLoad(
   config: LoadConfig,
@@ -130,7 +129,7 @@ export function startLoad(
     const lane = idle.pop() ?? lanes++;
     const work = one(client, lane, dueAt, key, action).then((ended) => {
       underWay.delete(work);
-      // A lane whose last operation may never have ended is not used again: operations of one client do not overlap.
+      // Do not reuse a lane whose operation may still be pending: one client's operations must not overlap.
       if (ended) idle.push(lane);
     });
     underWay.set(work, key);

@@ -10,7 +10,7 @@ import { apiPort, type Machine, type Network } from "./machines.ts";
 import { type MemberNote, readNotes } from "./notes.ts";
 import type { Subject } from "./subject.ts";
 
-/** Creates a cluster of three machines. Each fault is the loss of the one that has the store's leader. */
+/** Creates a cluster of three machines. Each fault powers off the machine that has the store's leader. */
 export async function machineSubject(network: Network, timers: TimerProfile, platform: Platform): Promise<Subject> {
   const machines = await network.addCluster("--control-planes", "1", "--addons", "none", "--timers", timers);
   const [first] = machines;

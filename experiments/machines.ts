@@ -1,4 +1,7 @@
-/** Machines that are network namespaces on a bridge, each with a home of its own. It needs root, and a network of its own. */
+/**
+ * Emulates machines as network namespaces on a bridge, each with its own home directory. The caller must be root and in
+ * its own network namespace.
+ */
 import { fromUtf8 } from "../base/bytes.ts";
 import type { RestClient } from "../client/types.ts";
 import { failedError, notReadyError } from "../cluster/system/errors.ts";
@@ -41,7 +44,7 @@ export async function shell(script: string): Promise<string> {
   return outputOf(script, await run("sh", { args: ["-ec", script] }));
 }
 
-/** Runs the CLI so that it knows only of this home: not of the caller's settings, kubeconfig or `sudo`. */
+/** Runs the CLI with the given home, isolated from the caller's settings, kubeconfig and `sudo` variables. */
 function runCli(home: string, prefix: readonly string[], args: readonly string[], options: Deno.CommandOptions = {}) {
   const inherited = Deno.env.toObject();
   const env = {
@@ -59,7 +62,7 @@ export function homeVariables(home: string): Record<string, string> {
   return { HOME: home, SAUROPOD_HOME: `${home}/clusters`, KUBECONFIG: `${home}/kubeconfig`, NO_COLOR: "1" };
 }
 
-/** SIGKILL to every component, command and container of this home. */
+/** Sends SIGKILL to every component, command and container of this home. */
 async function killProcesses(home: string): Promise<void> {
   const marks = [`SAUROPOD_HOME=${home}/clusters\0`, `SAUROPOD_CONTAINER_OF=${home}/clusters/`];
   const areGone = await poll(toolPlatform(), { timeoutMs: limits.cleanUpMs, intervalMs: 20 }, () => {
@@ -80,7 +83,7 @@ export class Machine {
   readonly #networkOf: number;
   readonly #signal: AbortSignal;
 
-  /** @param networkOf a process in its network namespace @param signal ends its commands */
+  /** @param networkOf the pid of a process in the machine's network namespace @param signal aborts its commands */
   constructor(place: Record<"name" | "address" | "home", string>, networkOf: number, signal: AbortSignal) {
     this.name = place.name;
     this.address = place.address;
@@ -90,17 +93,17 @@ export class Machine {
     this.#signal = signal;
   }
 
-  /** The cluster has another name on each machine, because they share the kernel's cgroups. */
+  /** The cluster has a different name on each machine, because the machines share the kernel's cgroups. */
   get directory(): string {
     return `${this.home}/clusters/${this.name}`;
   }
 
-  /** The same machine, for commands on another of its clusters. */
+  /** Returns the same machine, with its commands directed at the cluster `name`. */
   withCluster(name: string): Machine {
     return new Machine({ name, address: this.address, home: this.home }, this.#networkOf, this.#signal);
   }
 
-  /** Runs a verb that takes no cluster's name. @returns all that it printed @throws CliError if it fails */
+  /** Runs a CLI verb without `--name`. @returns its output @throws CliError if it fails */
   async plain(...args: string[]): Promise<string> {
     const ran = await runCli(this.home, this.enter.split(" "), args, { signal: this.#signal });
     return outputOf(`${args[0]} on machine ${this.name}`, ran);
@@ -112,7 +115,7 @@ export class Machine {
     return runCli(this.home, this.enter.split(" "), named, { env, signal: this.#signal });
   }
 
-  /** @returns all that it printed @throws CliError if it fails */
+  /** Runs a CLI verb on this machine's cluster. @returns its output @throws CliError if it fails */
   async ok(...args: string[]): Promise<string> {
     return outputOf(`${args[0]} on machine ${this.name}`, await this.run(args));
   }
@@ -121,7 +124,7 @@ export class Machine {
     await this.ok("up", "--runtime", "container", "--listen", this.address, "--port", `${apiPort}`, ...flags);
   }
 
-  /** The arguments of the join command that this machine prints. */
+  /** Creates a join token and returns the arguments of the printed join command. */
   async invite(...flags: string[]): Promise<string[]> {
     const printed = await this.ok("token", "create", ...flags);
     return /join \S+ --token .*/.exec(printed)?.[0].split(" ") ?? [];
@@ -131,7 +134,7 @@ export class Machine {
     return this.ok(...command, "--node-name", this.name);
   }
 
-  /** Waits until `count` machines are Ready, and any one of them may be lost. @returns them as `status` shows them */
+  /** Waits until `count` machines are Ready and the cluster can survive losing any one. Returns their `status` rows. */
   async untilSurvivesAnyLoss(count = 3): Promise<readonly MachineRow[]> {
     let said = "";
     const options = { timeoutMs: limits.machinesReadyMs, intervalMs: 250, signal: this.#signal };
@@ -156,7 +159,7 @@ export class Machine {
     return directClient([`${this.address}:${apiPort}`], { tls: this.tls(), requestTimeoutMs }, toolPlatform());
   }
 
-  /** The switch's port goes down, so that the machine's peers hear nothing, not even a reset. */
+  /** Sets the state of the machine's switch port. While it is down, peers receive nothing, not even a TCP reset. */
   async setLink(state: "up" | "down"): Promise<void> {
     await shell(`ip link set port-${this.name} ${state}`);
   }
@@ -192,14 +195,14 @@ export class Network {
     this.#signal = signal;
   }
 
-  /** @param directory for the machines' homes; absolute, and removed at the end @param signal ends their commands */
+  /** @param directory the absolute path for the machines' homes, removed on disposal @param signal aborts commands */
   static async make(directory: string, signal = new AbortController().signal): Promise<Network> {
     await shell(`ip link add switch type bridge; ip address add ${subnet}.254/24 dev switch; ip link set switch up`);
     return new Network(directory, signal);
   }
 
   async add(name: string): Promise<Machine> {
-    // `cat` ends with this process, however that ends.
+    // `cat` holds the namespace open, and exits when this process does, however it exits.
     const holder = new Deno.Command("unshare", { args: ["--net", "cat"], stdin: "piped", stdout: "null" }).spawn();
     this.#holders.set(name, holder);
     const place = { name, address: `${subnet}.${this.#holders.size}`, home: `${this.#directory}/${name}` };
@@ -216,12 +219,12 @@ export class Network {
     return machine;
   }
 
-  /** Three control-plane machines, of which the first is created with `flags`. */
+  /** Creates a cluster of three control-plane machines. `flags` go to `up` on the first. */
   addCluster(...flags: string[]): Promise<[Machine, Machine, Machine]> {
     return this.addPrefixedCluster("", flags);
   }
 
-  /** The same, with names that begin with `prefix`: machines of networks that run side by side need different ones. */
+  /** Like `addCluster`, but prefixes the machine names, which must differ between concurrently running networks. */
   async addPrefixedCluster(prefix: string, flags: readonly string[]): Promise<[Machine, Machine, Machine]> {
     const [a, b, c] = [await this.add(`${prefix}a`), await this.add(`${prefix}b`), await this.add(`${prefix}c`)];
     await a.up("--workers", "1", ...flags);
@@ -249,7 +252,7 @@ export class Network {
 /** Removes the processes, cgroups, mounts and files of the machines in a directory, also of a run that was killed. */
 export async function removeMachines(directory: string): Promise<void> {
   const homes = (await entriesOf(directory) ?? []).map((name) => `${directory}/${name}`);
-  // All at once and first: a machine that is cut off from the others does not wait to leave them.
+  // Kill all machines first and run `down` without a network, so that it does not wait to leave the cluster.
   await Promise.all(homes.map(killProcesses));
   await Promise.all(homes.map(async (home) => {
     outputOf(`down in ${home}`, await runCli(home, ["unshare", "--net"], ["down", "--all"]));

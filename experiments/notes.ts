@@ -33,14 +33,14 @@ export async function readNotes(
       const note = noteOf(line);
       if (note === null) continue;
       const atMs = note.wallMs - sinceWall;
-      // A line's time is cut to the millisecond, the fault's is not.
+      // Allow 1 ms, because log timestamps are truncated to milliseconds and the fault's time is not.
       if (atMs >= -1) notes.push({ member: name, atMs: Math.max(0, atMs), what: note.what });
     }
   }
   return notes.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** A log line that says that a member's role changed. Exported for its test. */
+/** Parses a "role changed" log line, or returns null for any other line. Exported for its test. */
 export function noteOf(line: string): { readonly wallMs: number; readonly what: string } | null {
   if (!line.includes('"role changed"')) return null;
   try {
@@ -49,7 +49,7 @@ export function noteOf(line: string): { readonly wallMs: number; readonly what: 
     const wallMs = Date.parse(String(time));
     return words === undefined || Number.isNaN(wallMs) ? null : { wallMs, what: `${words} (term ${term})` };
   } catch {
-    return null; // the first line may be cut
+    return null; // The first line may be truncated.
   }
 }
 

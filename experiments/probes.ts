@@ -5,10 +5,10 @@ import type { RestClient } from "../client/types.ts";
 import type { Clock, Timers } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 
-/** One thing asked of a scheduler or a controller manager, and when it was done. Monotonic milliseconds. */
+/** One request to a scheduler or controller manager and its completion, in monotonic milliseconds. */
 export interface ProbeRecord {
   readonly dueAt: number;
-  /** null: not yet, or the request itself failed. */
+  /** Null if the probe is still pending or its request failed. */
   doneAt: number | null;
 }
 
@@ -33,8 +33,8 @@ const heartbeatMs = 500;
 const selector = "sauropod.dev/chaos";
 
 /**
- * Makes a pod (or a ReplicaSet) every {@linkcode limits.probePeriodMs} and notes when it is bound (or when its pod is
- * there). The pods are bound to a Node without a kubelet that exists for the experiment alone: nothing is started.
+ * Creates a pod or ReplicaSet every {@linkcode limits.probePeriodMs} and records when the pod is bound or the
+ * ReplicaSet has its pod. Pods bind to a temporary Node without a kubelet, so nothing is started.
  */
 export async function startProbes(
   config: { readonly kind: ProbeKind; readonly namespace: string; readonly nodeName: string },
@@ -64,7 +64,7 @@ export async function startProbes(
   async function watch(): Promise<void> {
     while (!stop.signal.aborted) {
       try {
-        // From a list each time: what was bound while the watch was away counts as bound when it is seen.
+        // Relist each time. A pod that was bound while the watch was down counts as bound when it is seen.
         const list = await client.list<PodObject>(pods, { namespace });
         list.items.forEach(notice);
         const { resourceVersion = "" } = list.metadata;
@@ -75,7 +75,7 @@ export async function startProbes(
           if (change.type === "ADDED" || change.type === "MODIFIED") notice(change.object);
         }
       } catch {
-        // The apiserver that served it is gone.
+        // The apiserver that served the watch is down.
       }
       await timers.sleep(limits.watchRetryMs, stop.signal).catch(() => {});
     }
@@ -91,7 +91,7 @@ export async function startProbes(
       const name = `probe-${i}`;
       records.set(name, { dueAt, doneAt: null });
       track(kind === "bind" ? createPod(name) : createReplicaSet(name));
-      if (kind === "bind" && i % (heartbeatMs / limits.probePeriodMs) === 0) track(beat(nodeName, deps));
+      if (kind === "bind" && i % (heartbeatMs / limits.probePeriodMs) === 0) track(sendHeartbeat(nodeName, deps));
     }
   }
 
@@ -105,7 +105,7 @@ export async function startProbes(
   const createPod = (name: string) =>
     client.create<PodObject>(pods, { metadata: { name, namespace }, spec: podSpec(nodeName) });
 
-  // No node has the label "nowhere": the pods are made and stay pending.
+  // No node has the label value "nowhere", so the ReplicaSet's pods stay pending.
   const createReplicaSet = (name: string) =>
     client.create<KubeObject & { spec: unknown }>(replicaSets, {
       metadata: { name, namespace },
@@ -146,7 +146,7 @@ async function createNode(name: string, { client, clock }: ProbeDeps): Promise<v
   });
 }
 
-/** Tells the node controller that the Node lives. */
-async function beat(name: string, { client, clock }: ProbeDeps): Promise<void> {
+/** Sends a heartbeat, so that the node controller keeps the Node Ready. */
+async function sendHeartbeat(name: string, { client, clock }: ProbeDeps): Promise<void> {
   await client.patch(nodes, { name, subresource: "status" }, "merge", { status: { conditions: [ready(clock)] } });
 }

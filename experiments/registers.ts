@@ -10,17 +10,17 @@ export interface Known {
 }
 
 export type OperationResult =
-  /** It happened. A read's value, or the written one; null: there is none (any more). */
+  /** The operation succeeded. `known` is the value read or written, or null if the key does not exist. */
   | { readonly kind: "done"; readonly known: Known | null; readonly version: string | null }
   /** The operation's condition did not hold; `missing` if that was because the key did not exist. */
   | { readonly kind: "refused"; readonly missing: boolean }
-  /** Nobody knows whether it happened. */
+  /** The operation may or may not have taken effect. */
   | { readonly kind: "unknown"; readonly error: string }
-  /** It did not happen, and nothing was learnt: it was never carried out. */
+  /** The operation was certainly not executed. */
   | { readonly kind: "untried"; readonly error: string };
 
-/** One client's way to the registers of the system under test. Never rejects. */
+/** One client's access to the registers of the system under test. Its calls never reject. */
 export interface Registers {
-  /** @param known what the load last heard of the key: the version that conditions are made of */
+  /** @param known the key's last seen value and version, used for preconditions */
   perform(key: string, action: LiveAction, known: Known | null): Promise<OperationResult>;
 }

@@ -27,7 +27,7 @@ rect.open{fill:var(--panel);stroke:var(--refused);stroke-dasharray:4 3}
 svg text.before{fill:var(--read)}svg text.during{fill:var(--during)}svg text.after{fill:var(--write)}
 `;
 
-/** One file that shows a report without network or script, by day and by night. */
+/** Renders a report as one self-contained HTML page without scripts, in light and dark themes. */
 export function reportHtml(report: Report, recording: Recording, comparison: Comparison | null): string {
   const { linearizable, load } = report;
   const headline = `${escapeHtml(report.scenario)} on ${escapeHtml(report.subject)}, ${report.kills} times`;

@@ -5,7 +5,7 @@ import * as limits from "./limits.ts";
 import type { LoadRecord } from "./load.ts";
 import { ms, steps } from "./report_text.ts";
 
-/** Plots as SVG text; colours are the page's classes, so that they follow its light or dark. */
+/** Renders plots as SVG. Colours come from the page's CSS classes, so they follow its light or dark theme. */
 
 const width = 900;
 const left = 56;
@@ -48,7 +48,7 @@ function latencyAxis(height: number): { y: (latencyMs: number) => number; grid: 
 
 const plotFromMs = -500;
 
-/** A dot for each operation by when it was due, around one fault; the fault, the new leader and the first ack marked. */
+/** Plots latency against due time around one fault, and marks the fault, the new leader and the first ack. */
 export function latencyPlot(recording: Recording, faultAt: number, run: RunTimeline): string {
   const height = 300;
   const untilMs = Math.max(1_500, Math.min(5_000, (run.watchesResumedMs ?? 0) + 1_000));
@@ -78,7 +78,7 @@ function kindOf({ operation, error }: LoadRecord): string {
   return operation.action.kind === "get" ? "read" : "write";
 }
 
-/** Acknowledged writes by percentile, the axis of HDR plots: each step to the right is ten times rarer. */
+/** Plots write latency by percentile on an HDR-style axis, where each step to the right is ten times rarer. */
 export function percentilePlot(recording: Recording): string {
   const height = 280;
   const { y, grid } = latencyAxis(height);
@@ -104,7 +104,7 @@ export function percentilePlot(recording: Recording): string {
   return svg(height, "latency of acknowledged writes by percentile", [...grid, ...ticks, ...curves]);
 }
 
-/** Plots the events of one run along its time, a row for each. */
+/** Plots the events of one run on a time axis, with one row per event. */
 export function timelinePlot(run: RunTimeline): string {
   const rows = steps(run);
   const rowHeight = 22;
@@ -129,7 +129,7 @@ export function timelinePlot(run: RunTimeline): string {
   ]);
 }
 
-/** The share of runs that were back after so many milliseconds. */
+/** Plots the cumulative distribution of recovery times. */
 export function distributionPlot(values: readonly number[]): string {
   if (values.length === 0) return "<p>none</p>";
   const height = 220;
@@ -149,7 +149,7 @@ export function distributionPlot(values: readonly number[]): string {
   return svg(height, "distribution", [...shares, ...ticks, `<path d="${path}" class="curve during"/>`]);
 }
 
-/** The failing part of a history: a lane for each operation, from its call to its return; time as it was. */
+/** Plots the failing part of a history to scale, with one bar per operation from its call to its return. */
 export function historyPlot(history: readonly RegisterOperation[]): string {
   const sorted = [...history].sort((a, b) => a.calledAt - b.calledAt);
   const rowHeight = 28;

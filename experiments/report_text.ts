@@ -1,12 +1,14 @@
 import type { Percentiles, Report, RunTimeline } from "./analysis.ts";
 
-/** The run whose gap is the median: what the timeline shows. */
+/** Returns the run with the median gap, which the timeline shows. */
 export function medianRun(report: Report): RunTimeline | undefined {
   const sorted = report.runs.toSorted((a, b) => (gapOf(a) ?? Infinity) - (gapOf(b) ?? Infinity));
   return sorted[(sorted.length - 1) >> 1];
 }
 
-/** The run's headline: its first bind or reconcile where the scenario has one, else its first acknowledged write. */
+/**
+ * Returns a run's main figure: the time to its first bind or reconcile if probed, else to its first acknowledged write.
+ */
 export function gapOf(run: RunTimeline): number | null {
   return run.firstProbeMs ?? run.firstAckMs;
 }
@@ -15,7 +17,7 @@ export function ms(value: number | null): string {
   return value === null ? "-" : value >= 100 ? value.toFixed(0) : value.toFixed(1);
 }
 
-/** Names the interval that the headline measures. */
+/** Returns the label of the interval that the main figure measures. */
 export function gapName(report: Report): string {
   if (report.scenario === "scheduler-kill") return "fault -> next bind";
   if (report.scenario === "controller-kill") return "fault -> next reconcile";

@@ -1,7 +1,4 @@
-/**
- * The names of the scenarios. They are apart from their implementation, so that the CLI can list them without loading
- * that.
- */
+/** The scenario names. They are in their own module so that the CLI can list them without loading the scenarios. */
 export const scenarios = [
   "leader-kill",
   "pause-leader",
@@ -11,7 +8,7 @@ export const scenarios = [
   "scheduler-kill",
   "controller-kill",
 ] as const;
-/** `machine-loss` is not among those that a running cluster can be put through: it makes machines of its own. */
+/** `machine-loss` is separate because it creates its own machines instead of using a running cluster. */
 export type Scenario = typeof scenarios[number] | "machine-loss";
 
 /** Whether a scenario hits only the store's members, so that it can run on any store. */

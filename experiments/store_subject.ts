@@ -10,13 +10,13 @@ import type { LiveAction, OperationResult, Registers } from "./registers.ts";
 import type { Subject } from "./subject.ts";
 import { replayWatch, type WatcherConfig } from "./watchers.ts";
 
-/** Everything that the experiments write. */
+/** The prefix of all keys that the experiments write. */
 export const storePrefix = "/chaos/";
 
 export interface StoreConnections {
-  /** Over all members, beginning at different ones. */
+  /** Clients that each start on a different member and fail over to the others. */
   readonly free: readonly Store[];
-  /** Each to one member alone: what it says when the others are out of its sight. */
+  /** Clients that each use one member only, to observe it while it is partitioned from the others. */
   readonly pinned: readonly Store[];
   close(): void;
 }
@@ -48,7 +48,7 @@ export function connectMembers(spec: ClusterSpec, platform: Platform): StoreConn
   };
 }
 
-/** The store alone, by its own protocol: what the apiservers see. */
+/** Returns a subject that tests the store directly through the protocol that the apiservers use. */
 export function storeSubject(spec: ClusterSpec, platform: Platform): Subject {
   const connections = connectMembers(spec, platform);
   const breaker = new Breaker(spec, platform);
@@ -68,9 +68,10 @@ export function storeSubject(spec: ClusterSpec, platform: Platform): Subject {
       const hit = (name: string) => {
         const at = processesOf(spec).filter((each) => each.kind === "store").findIndex((each) => each.name === name);
         const store = connections.pinned[at];
-        // Beside another store the load must be the same for both: a paused one is asked more only to prove the checker.
-        const asked = scenario === "partition-leader" || (scenario === "pause-leader" && spec.bug !== undefined);
-        if (asked && store !== undefined) deposed = storeRegisters(store, [], prefix, 0);
+        // A paused leader gets extra reads only with an injected bug, so that comparisons with etcd use equal load.
+        const getsExtraReads = scenario === "partition-leader" ||
+          (scenario === "pause-leader" && spec.bug !== undefined);
+        if (getsExtraReads && store !== undefined) deposed = storeRegisters(store, [], prefix, 0);
       };
       try {
         return await breaker.inject(scenario, null, draw, signal, hit);
@@ -97,14 +98,14 @@ function firstOf(stores: readonly Store[]): Store {
   return first;
 }
 
-/** [prefix, the first key behind everything that begins with it). */
+/** Returns the half-open key range of all keys with this prefix. */
 export function rangeOf(prefix: string): [Uint8Array, Uint8Array] {
   const end = utf8(prefix);
   end[end.length - 1] = (end.at(-1) ?? 0) + 1; // ASCII, so it cannot overflow
   return [utf8(prefix), end];
 }
 
-/** Registers that are keys. One read of four goes to one member alone, whoever leads. @param first of the pinned ones */
+/** Implements registers as store keys. Every fourth read is pinned to one member; `first` offsets that rotation. */
 export function storeRegisters(free: Store, pinned: readonly Store[], prefix: string, first: number): Registers {
   let reads = first;
   return {
@@ -124,7 +125,7 @@ export function storeRegisters(free: Store, pinned: readonly Store[], prefix: st
         const version = `${revision}`;
         return { kind: "done", known: action.kind === "delete" ? null : { value: action.value, version }, version };
       } catch (error) {
-        return answerOf(error);
+        return resultOfError(error);
       }
     },
   };
@@ -157,8 +158,8 @@ function conditional(key: Uint8Array, action: Exclude<LiveAction, { kind: "get" 
   }
 }
 
-/** The codes say themselves whether a write may have happened. */
-function answerOf(error: unknown): OperationResult {
+/** Classifies an error by its code, which shows whether a write may have taken effect. */
+function resultOfError(error: unknown): OperationResult {
   if (!(error instanceof StoreError)) return { kind: "unknown", error: String(error) };
   const untried = error.code === "NoLeader" || error.code === "NotLeader" || error.code === "Overloaded" ||
     error.code === "NoSpace";

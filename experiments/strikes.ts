@@ -10,15 +10,15 @@ export interface StrikesConfig extends Pick<LoadConfig, "pace" | "writesOnly"> {
   readonly scenario: Scenario;
   readonly repeat: number;
   readonly seed: number;
-  /** Undisturbed load before each strike; {@linkcode limits.settleMs} when left out. */
+  /** The duration of undisturbed load before each fault. Default: {@linkcode limits.settleMs}. */
   readonly settleMs?: number;
   readonly nextKey?: LoadConfig["nextKey"];
   readonly onRecord?: LoadConfig["onRecord"];
-  /** It was struck. */
+  /** Called after each fault was injected. */
   readonly onRun?: (run: number, fault: FaultRecord) => void;
-  /** It has been whole again for a while. @param gapMs see {@linkcode gapAfter} */
+  /** Called once the subject has recovered and settled. @param gapMs see {@linkcode gapAfter} */
   readonly onSettled?: (run: number, fault: FaultRecord, gapMs: number | null) => void;
-  /** Ends it early; whoever made the subject heals it. */
+  /** Aborts the run. The caller must heal the subject. */
   readonly signal: AbortSignal;
 }
 
@@ -28,7 +28,7 @@ export interface Strikes {
   readonly shed: number;
 }
 
-/** Strikes `subject` again and again while it is under load: whoever times a leader's death does it here. */
+/** Repeatedly injects faults into `subject` under load. All leader failover measurements use this function. */
 export async function strikeUnderLoad(
   subject: Pick<Subject, "clients" | "doubted" | "inject" | "awaitRecovery">,
   config: StrikesConfig,
@@ -59,7 +59,7 @@ export async function strikeUnderLoad(
       faults.push(fault);
       config.onRun?.(run, fault);
       await subject.awaitRecovery();
-      // Faults do not fall into step with anything periodic.
+      // Add jitter so that faults do not synchronize with periodic activity.
       await timers.sleep(settleMs + draws.int(250), signal);
       config.onSettled?.(run, fault, gapAfter(fault.at, operations));
     }
@@ -73,7 +73,7 @@ export function isAckedWrite(record: LoadRecord): boolean {
   return record.operation.outcome.kind === "done";
 }
 
-/** How long nobody could write: from `at` to the first acknowledgement of a write that began after it; null: none was. */
+/** Returns the time from `at` to the first acknowledgement of a write that began after it, or null if there is none. */
 export function gapAfter(at: number, operations: readonly LoadRecord[]): number | null {
   let first: number | null = null;
   for (const record of operations) {

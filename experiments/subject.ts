@@ -10,21 +10,21 @@ export interface Subject {
   readonly title: string;
   readonly timers: string;
   readonly clients: readonly Registers[];
-  /** A server that may believe what is no longer so, while it may: it is asked more than its share. */
+  /** Returns a server that may currently serve stale data, if any. It gets extra reads. */
   doubted?(): Registers | null;
-  /** Everything is up; ready for the next fault. */
+  /** Resolves when all components are up and ready for the next fault. */
   awaitRecovery(): Promise<void>;
-  /** One watcher each, over different servers, all from the same version on. */
+  /** Returns watcher configurations for different servers, all starting from the same version. */
   watchers(): Promise<readonly WatcherConfig[]>;
-  /** Breaks it once, as the scenario says; resolves when what was broken on purpose is whole again. */
+  /** Injects one fault of the scenario, and resolves when the fault has been lifted. */
   inject(scenario: Scenario, draw: (bound: number) => number, signal: AbortSignal): Promise<FaultRecord>;
   /** Starts the probes of a scheduler or controller manager that the scenario needs, or returns null for none. */
   probes(scenario: Scenario): Promise<{ readonly records: readonly ProbeRecord[]; stop(): Promise<void> } | null>;
   /**
-   * The whole history from `from` on as the system tells it now, by a watch of its own; null where it keeps too little of
-   * it. What was acknowledged and is not there any more is lost, whoever had seen it before.
+   * Replays the history after `from` with a new watch, or returns null if too little is retained. An acknowledged write
+   * that is missing from the replay is lost, even if a watcher saw it earlier.
    */
   replay(from: string, until: string): Promise<readonly Omit<WatchedEvent, "at">[] | null>;
-  /** Heals what is still broken, removes what the experiment made. Never rejects. */
+  /** Heals remaining faults and removes the experiment's objects. Never rejects. */
   close(): Promise<void>;
 }

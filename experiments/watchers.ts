@@ -16,9 +16,9 @@ export interface WatchedEvent {
 
 export interface WatchRecord {
   readonly events: readonly WatchedEvent[];
-  /** How often the watch ended and was opened again from where it was. */
+  /** The number of times that the watch ended and was resumed. */
   readonly resumes: number;
-  /** How often it had to begin anew from a list, which may skip versions. */
+  /** The number of relists, each of which may skip versions. */
   readonly relists: number;
 }
 
@@ -29,11 +29,11 @@ export interface Watcher {
   stop(): Promise<void>;
 }
 
-/** One stretch of a watch, from behind `from` on: every event goes to `onEvent`; ends when the watch ends. */
+/** Opens one watch after version `from`, passes each event to `onEvent`, and resolves when the watch ends. */
 export type OpenWatch = (
   from: string,
   onEvent: (event: Omit<WatchedEvent, "at">) => void,
-  /** Everything up to this version has been told. */
+  /** Called when all events up to `version` have been delivered. */
   onProgress: (version: string) => void,
   signal: AbortSignal,
 ) => Promise<"ended" | "compacted">;
@@ -41,7 +41,7 @@ export type OpenWatch = (
 export interface WatcherConfig {
   readonly from: string;
   readonly open: OpenWatch;
-  /** The version to go on from when the old one has been compacted. */
+  /** Returns the version to resume from after a compaction. */
   readonly relist: () => Promise<string>;
 }
 
@@ -60,7 +60,7 @@ export function startWatcher(
       const end = await config.open(
         seen,
         (event) => {
-          // Kept as it comes: order and repetition are judged afterwards.
+          // Record events as they arrive. Order and duplicates are checked afterwards.
           if (events.length < limits.operationsMax) events.push({ ...event, at: deps.clock.monotonic() });
           seen = latest(seen, event.resourceVersion);
         },
@@ -90,7 +90,7 @@ export function startWatcher(
   };
 }
 
-/** Every event behind `from` up to `until`; null when that is not to be had any more, or not in time. */
+/** Collects the events after `from` until version `until` or a timeout. Returns null if they were compacted. */
 export async function replayWatch(
   open: OpenWatch,
   from: string,
@@ -114,7 +114,7 @@ export async function replayWatch(
   return end === "compacted" ? null : events;
 }
 
-/** The ConfigMaps of one namespace, by one apiserver's client. */
+/** Watches the ConfigMaps of one namespace through `client`. */
 export function watchConfigMaps(client: RestClient, namespace: string): Pick<WatcherConfig, "open" | "relist"> {
   return {
     async open(from, onEvent, onProgress, signal) {
@@ -138,7 +138,7 @@ export function watchConfigMaps(client: RestClient, namespace: string): Pick<Wat
 }
 
 export interface WatchVerdict {
-  /** Events that one watcher got and another did not, or that were acknowledged and seen by nobody. */
+  /** The number of events that a watcher missed although another saw them or the write was acknowledged. */
   readonly gaps: number;
   readonly duplicates: number;
   readonly disorders: number;
@@ -148,8 +148,8 @@ export interface WatchVerdict {
 }
 
 /**
- * Every watcher must have seen the same versions, each once, in order. A watcher that had to list anew is excused from
- * completeness, and said so (`relists`).
+ * Checks that every watcher saw the same versions, once each and in order. A watcher that had to relist is not checked
+ * for gaps, and is counted in `relists`.
  */
 export function judgeWatches(records: readonly WatchRecord[], acknowledged: readonly string[]): WatchVerdict {
   const all = new Set(acknowledged);

@@ -1,4 +1,4 @@
-/** Type-checks the cores where no ambient effect resolves: `deno run -A tools/check_cores.ts`. Fence 1. */
+/** Type-checks the cores without the globals for time, randomness and I/O: `deno run -A tools/check_cores.ts`. */
 import { repositoryRoot, sourceFiles } from "./files.ts";
 import { isPure } from "./import_rules.ts";
 

@@ -1,14 +1,17 @@
 import { type Edge, isTest } from "./import_rules.ts";
 
-/** Folders of one package that import each other in a circle, the first one again at the end, with a file's import a step. */
+/**
+ * An import cycle between folders of one package. `folders` repeats the first at the end; `imports` has one edge per
+ * step.
+ */
 export interface Circle {
   readonly folders: readonly string[];
   readonly imports: readonly Edge[];
 }
 
 /**
- * The folders that an import joins: where the paths of the two files diverge. A file beside the folders of a package stands for
- * itself; deeper down files of one folder may know each other. Null: it joins no two.
+ * Returns the two folders that an import connects, at the point where the paths diverge, or null if there are none. A
+ * file directly in a package counts as a folder. At deeper levels, only imports between two subfolders count.
  */
 function foldersOf({ from, to }: Edge): readonly [string, string] | null {
   const [a, b] = [from.split("/"), to.split("/")];
@@ -20,15 +23,14 @@ function foldersOf({ from, to }: Edge): readonly [string, string] | null {
 }
 
 /**
- * The shortest circle through each folder that is in one, each circle once. What is imported for its types alone does not
- * count: it is gone when the program runs, so nothing is loaded before what it needs, and two folders that hand each other
- * objects may name them.
+ * Returns the shortest import cycle through each folder, without duplicates. Type-only imports are ignored because they
+ * are erased at run time and cannot affect load order.
  */
 export function circles(edges: readonly Edge[]): Circle[] {
   return circlesAmong(edges.filter(({ typeOnly }) => typeOnly !== true), foldersOf);
 }
 
-/** Files that import each other in a circle, type imports and dynamic imports included. */
+/** Returns the import cycles between files, including type-only and dynamic imports. */
 export function fileCircles(edges: readonly Edge[]): Circle[] {
   return circlesAmong(edges, ({ from, to }) => [from, to]);
 }
@@ -59,7 +61,7 @@ function shortestCycle(graph: ReadonlyMap<string, ReadonlyMap<string, Edge>>, st
   for (const [folder, path] of paths) {
     for (const [to, edge] of graph.get(folder) ?? []) {
       if (to === start) return [...path, edge];
-      // A Map goes on with what is added while it is read: nearest first.
+      // Map iteration visits entries added during the loop, which makes this a breadth-first search.
       if (!paths.has(to)) paths.set(to, [...path, edge]);
     }
   }

@@ -1,4 +1,4 @@
-/** Deno projects of their own, so that only their users download their packages (ADR 47). */
+/** Separate Deno projects, so that their dependencies are downloaded only when needed (ADR 47). */
 export const sideProjects: readonly string[] = ["addons/dashboard/page", "tests/browser"];
 
 /**
@@ -20,7 +20,7 @@ export function sourceFiles(root: string): string[] {
   return found.sort();
 }
 
-/** The repository this file stands in. */
+/** Returns the root of the repository that contains this file. */
 export function repositoryRoot(): string {
   return new URL("..", import.meta.url).pathname.replace(/\/$/, "");
 }

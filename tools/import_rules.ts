@@ -23,7 +23,7 @@ export function isTest(path: string): boolean {
   return /_(test|bench)\.tsx?$/.test(path) || /(^|\/)(testing|contract|test_[a-z_]+)(\.ts|\/)/.test(path);
 }
 
-/** The scheduler's plugins too: its core calls them, so they are as pure as it is. */
+/** The scheduler's plugins are included because its core calls them, so they must be equally pure. */
 const coreDirectories = [
   "store/raft/",
   "store/mvcc/",
@@ -35,18 +35,18 @@ const coreDirectories = [
   "scheduler/plugins/",
 ];
 
-/** A core: synchronous, no effects. Tests beside it are not. */
+/** Returns whether a file is a core: synchronous code without side effects. Tests are never cores. */
 export function isCore(path: string): boolean {
   if (isTest(path)) return false;
   return /(^|\/)core\//.test(path) || coreDirectories.some((directory) => path.startsWith(directory));
 }
 
-/** Cores, and what they stand on: no ambient effect may resolve there. */
+/** Returns whether a file must not use time, randomness or I/O: the cores and base/, which they depend on. */
 export function isPure(path: string): boolean {
   return isCore(path) || (path.startsWith("base/") && !isTest(path));
 }
 
-/** The cluster's model has no effects either, but it names the types of other packages. */
+/** Returns whether a file is in the cluster's model, which has no side effects but may import other packages' types. */
 export function isModel(path: string): boolean {
   return path.startsWith("cluster/model/") && !isTest(path);
 }
@@ -80,10 +80,10 @@ const packages = new Set([
   "tools",
   "examples",
 ]);
-/** These may import anything. Only the CLI imports one of them: it runs experiments. */
+/** These packages may import anything. None may be imported, except that the CLI imports `experiments`. */
 const unrestrictedPackages = new Set(["tests", "bench", "experiments", "tools"]);
 
-/** These only start the CLI: the released path of the program, and the entry of its bundled verbs. */
+/** These files only start the CLI: the program's released path, and the entry point of its bundled verbs. */
 const cliEntries: readonly string[] = ["cluster/main.ts", "cluster/entry/up.ts"];
 const cliImporters: readonly string[] = ["cli/", ...cliEntries, "bench/", "tools/", "tests/"];
 
@@ -139,7 +139,7 @@ function coreViolation({ from, to }: Edge): string | null {
   const source = packageOf(from);
   const target = packageOf(to);
   if (target === "base" || (target === "api" && source !== "store")) return null;
-  // A package's types and bounds are data, not effects. Each add-on counts as a package.
+  // A package's types.ts and limits.ts have no side effects. Each add-on counts as a package.
   const home = /^addons\/[^/]+/.exec(from)?.[0] ?? source;
   if (target === source && (isCore(to) || to === `${home}/types.ts` || to === `${home}/limits.ts`)) return null;
   return source === "store"
@@ -161,7 +161,7 @@ function platformViolation({ from, to }: Edge): string | null {
   return null;
 }
 
-/** The rule that forbids the edge, in words; null when it is allowed. */
+/** Returns a description of the rule that forbids the import, or null if it is allowed. */
 export function violation(edge: Edge): string | null {
   const { from, to } = edge;
   if (/^[a-z]+:/.test(to)) return externalViolation(edge);
@@ -185,7 +185,7 @@ export function violation(edge: Edge): string | null {
   if (target === "cluster" && ["cluster", "cli"].includes(source) && !isTest(from)) return clusterViolation(from, to);
   if (source === target) return null;
   if (["cluster", "cli", "mod.ts", "examples"].includes(source)) return compositionViolation(edge);
-  // The builders of CRDs and other manifests.
+  // addons/common has the builders of CRDs and other manifests.
   if (source === "federation" && to.startsWith("addons/common/")) return null;
   if (source === "asm" && target === "base" && isTest(from)) return null;
   if (target === "asm" && from.startsWith("scheduler/hot/")) return null;

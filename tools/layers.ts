@@ -62,7 +62,7 @@ export function violations(edges: readonly Edge[]): Violation[] {
   return found;
 }
 
-/** The graph of all TypeScript files under `root`, through one module that imports them all. */
+/** Returns the module graph of all TypeScript files under `root`, using a temporary module that imports them all. */
 export async function readGraph(root: string): Promise<unknown> {
   const all = await Deno.makeTempFile({ prefix: "layers-", suffix: ".ts" });
   try {

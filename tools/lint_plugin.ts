@@ -3,7 +3,7 @@
 import { retiredNames } from "./retired_names.ts";
 import { isCore, isPure, isTest } from "./import_rules.ts";
 
-/** `Deno.` may appear there, and in tests. */
+/** Paths that may use the `Deno` namespace. Tests may use it too. */
 const denoUsers: readonly string[] = [
   "platform/deno/",
   "cluster/",
@@ -27,7 +27,7 @@ function isNamed(node: Deno.lint.Node | null | undefined, name: string): boolean
   return node?.type === "Identifier" && node.name === name;
 }
 
-/** `Math.random` and `Math["random"]`. */
+/** Matches both forms of member access, such as `Math.random` and `Math["random"]`. */
 function isMember(node: Deno.lint.MemberExpression, object: string, property: string): boolean {
   if (!isNamed(node.object, object)) return false;
   if (!node.computed) return isNamed(node.property, property);

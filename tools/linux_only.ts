@@ -8,17 +8,17 @@ export const needsLinux =
  * These entry points must start on any system: the library, the CLI, and the processes of clusters whose containers are
  * processes or simulated.
  */
-const starts =
+const portableEntries =
   /^(mod|client\/mod|platform\/node\/mod|cli\/(frame|verbs\/mod)|cluster\/(main|entry\/(up|supervisor|envtest|envtest_etcd|all_in_one|store|etcd|apiserver|balancer|controller_manager|scheduler|kubelet|proxy|hollow_nodes)))\.ts$/;
 
 /**
- * The ways by which what starts anywhere loads what needs Linux before anybody asked for it: the shortest from each start,
- * file by file. Code behind `await import()` is loaded when a cluster has isolated containers.
+ * Returns the shortest static import chain from each portable entry point to Linux-only code. Dynamic imports are
+ * ignored, because they load that code only for clusters with isolated containers.
  */
 export function linuxOnly(edges: readonly Edge[]): string[][] {
-  const atOnce = edges.filter(({ typeOnly, dynamic }) => typeOnly !== true && dynamic !== true);
-  const imports = Map.groupBy(atOnce, ({ from }) => from);
-  return [...new Set(edges.map(({ from }) => from))].filter((file) => starts.test(file)).flatMap((start) => {
+  const staticEdges = edges.filter(({ typeOnly, dynamic }) => typeOnly !== true && dynamic !== true);
+  const imports = Map.groupBy(staticEdges, ({ from }) => from);
+  return [...new Set(edges.map(({ from }) => from))].filter((file) => portableEntries.test(file)).flatMap((start) => {
     const paths = new Map([[start, [start]]]);
     for (const [file, path] of paths) {
       if (needsLinux.test(file)) return [path];

@@ -1,4 +1,4 @@
-/** Identifiers that lint refuses, and the field's word for each. CONTRIBUTING.md has the glossary. */
+/** Identifiers that the linter rejects, mapped to their replacements. CONTRIBUTING.md has the glossary. */
 export const retiredNames: ReadonlyMap<string, string> = new Map(Object.entries({
   Announcement: "PendingEvent",
   announcer: "eventsFor",

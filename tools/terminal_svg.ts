@@ -1,6 +1,6 @@
 /**
- * A terminal's text as a picture: `deno run -A tools/terminal_svg.ts TITLE <text >picture.svg`. docs/cluster.svg is the
- * last frame of `cluster status -w` of a real cluster, made so.
+ * Renders terminal text as SVG: `deno run -A tools/terminal_svg.ts TITLE <text >picture.svg`. docs/cluster.svg was made
+ * this way from the last frame of `cluster status -w` on a real cluster.
  */
 const fontSize = 13;
 const lineHeight = 19;

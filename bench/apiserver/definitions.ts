@@ -11,19 +11,19 @@ const definitionsPath = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions
 const applyType = "application/apply-patch+yaml";
 
 export interface DefinitionFigures {
-  /** JSON of a definition as a client sends it. */
+  /** The JSON size of a CRD as a client sends it. */
   readonly text: number;
-  /** The memory that an apiserver holds for a CRD that nobody has used yet. */
+  /** The memory that an apiserver holds for a CRD that has not been used yet. */
   readonly defined: number;
-  /** The same when an object of each was just written, and all schemas were read. */
+  /** The memory per CRD just after an object of each was written and all schemas were read. */
   readonly used: number;
-  /** The same when nobody has done so for some minutes. */
+  /** The memory per CRD some minutes after its last use. */
   readonly idle: number;
 }
 
 /**
- * Bytes that one apiserver holds for each of `count` definitions, by heap and buffers after a full collection. The store lies
- * in this process too and does not count: it stays when the server stops.
+ * Measures one apiserver's heap and buffer bytes per CRD after a full garbage collection. The store runs in this
+ * process too, but is not counted because it outlives the server.
  */
 export async function definitionBytes(count: number, seed: number): Promise<DefinitionFigures> {
   const none = await heldBytes(async () => {});
@@ -58,7 +58,7 @@ export async function definitionBytes(count: number, seed: number): Promise<Defi
   };
 }
 
-/** Measures the memory that is freed when a server stops on which `work` was done. */
+/** Runs `work` on a new server and measures the memory that is freed when the server stops. */
 async function heldBytes(work: (server: TestServer) => Promise<void>): Promise<number> {
   const time = new VirtualTime();
   const store = createLocalStore({ clock: time, timers: time, random: testRandom(1) });
@@ -87,7 +87,7 @@ function expect(wanted: number, { code, body }: { readonly code: number; readonl
   if (code !== wanted) throw new Error(`${code} ${JSON.stringify(body).slice(0, 500)}`);
 }
 
-/** `count` definitions by server-side apply, then a list of each new kind, from the first server that is asked. Samples: the lists. */
+/** Creates `count` CRDs by server-side apply, then lists each new kind. The samples are the list latencies. */
 export async function applyDefinitions(
   target: ApiTarget,
   { count, clients, seed }: { readonly count: number; readonly clients: number; readonly seed: number },

@@ -12,8 +12,8 @@ const backTimeoutMs = 30_000;
 const askEveryMs = 2;
 
 /**
- * SIGKILL of the apiserver that a client talks to, `kills` times; the supervisor brings it back. Samples: how long the
- * client went without an answer around each kill. An informer runs beside it: it must go on where it was, by watch.
+ * Kills the client's apiserver with SIGKILL `kills` times; the supervisor restarts it. Each sample is the longest time
+ * without a response around a kill. An informer must resume its watch without a relist.
  */
 export async function killApiServers(cluster: LiveCluster, kills: number): Promise<StepResult> {
   const samplesMs: number[] = [];
@@ -37,7 +37,7 @@ export async function killApiServers(cluster: LiveCluster, kills: number): Promi
 
 interface Client extends AsyncDisposable {
   readonly synced: Promise<void>;
-  /** Lists that the informer has asked for. */
+  /** Returns the number of list requests that the informer has sent. */
   lists(): number;
   reset(): void;
   longestGapMs(): number;
@@ -45,12 +45,12 @@ interface Client extends AsyncDisposable {
   sees(name: string): Promise<void>;
 }
 
-/** A client that asks all the time, with an informer. Its endpoints begin with the apiserver of that number. */
+/** Starts a polling client and an informer. Both connect to apiserver number `first` initially. */
 function startClient(cluster: LiveCluster, first: number): Client {
   const { ca, cert, key } = cluster.tls;
   const urls = apiServerUrls(cluster.spec);
   const endpoints = [...urls.slice(first), ...urls.slice(0, first)];
-  // It begins with the first one.
+  // Makes the transport pick the first endpoint.
   const random = { ...cluster.platform.random, int: () => 0, next: () => 0.5 };
   const transport = createTransport({ endpoints, tls: { ca, cert, key } }, { ...cluster.platform, random });
   let lists = 0;

@@ -2,16 +2,16 @@ import type { CustomResourceDefinition, JSONSchemaProps } from "../../api/gen/ty
 import { type Prng, prng } from "../../base/prng.ts";
 
 /**
- * CustomResourceDefinitions of the size and shape of those that cert-manager, Istio, Argo CD or the Prometheus operator bring:
- * most have some hundred fields, a few, which repeat a pod's whole template, have thousands; half of the text describes; a
- * few expressions come back hundreds of times; every fifth has three versions with one schema.
+ * Generates CRDs with the size and shape of those of cert-manager, Istio, Argo CD or the Prometheus operator. Most have
+ * some hundred fields, and a few, which embed a pod template, have thousands. Half of the text is descriptions, a few
+ * expressions recur hundreds of times, and every fifth CRD has three versions with one schema.
  */
 export function* madeDefinitions(count: number, seed: number): Generator<CustomResourceDefinition> {
   const random = prng(seed);
   for (let i = 0; i < count; i++) yield definition(i, random.fork());
 }
 
-/** Fields of a schema, and how many of a hundred definitions have so many. */
+/** Pairs of a schema's field count and the percentage of CRDs with that count. */
 const sizes = [[40, 20], [90, 20], [160, 20], [300, 15], [600, 10], [1_500, 8], [4_000, 7]] as const;
 const groupSize = 5;
 
@@ -30,7 +30,7 @@ function definition(i: number, random: Prng): CustomResourceDefinition {
       status: objectSchema(random, Math.ceil(fields * 0.15)),
     },
   };
-  // The store takes objects of 1.5 MB.
+  // Large schemas get one version only, because the store limits objects to 1.5 MB.
   const names = random.int(4) === 0 && fields < 1_000 ? ["v1", "v1beta1", "v1alpha1"] : ["v1"];
   return {
     apiVersion: "apiextensions.k8s.io/v1",
@@ -61,7 +61,7 @@ function fieldsOf(percent: number): number {
   return 0;
 }
 
-/** @param fields to spread over the object and all that is in it */
+/** @param fields the total number of fields, including nested ones */
 function objectSchema(random: Prng, fields: number): JSONSchemaProps {
   const properties: Record<string, JSONSchemaProps> = {};
   let left = fields;

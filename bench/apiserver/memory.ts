@@ -29,7 +29,7 @@ export async function cachedObjectOverhead(
     });
   }
   const spent = await usedBytes() - before;
-  // Still alive above, so that they count before and after.
+  // `stored` was kept alive until here so that it counts in both measurements.
   stored.length = 0;
   let served = 0;
   for (const { bytes } of cache.list("")) served += bytes.length;
@@ -44,7 +44,7 @@ function pod(name: string): KubeObject {
   } as KubeObject;
 }
 
-/** Heap and buffers in use, garbage left out. */
+/** Returns the heap and buffer bytes in use after garbage collection. */
 export async function usedBytes(): Promise<number> {
   const collect = garbageCollector();
   // Two rounds also collect the objects that are released a turn later.
@@ -63,7 +63,7 @@ function garbageCollector(): () => void {
   return () => void collect();
 }
 
-/** Resident bytes of a process; 0 once it has gone. */
+/** Returns the resident set size of a process in bytes, or 0 if it has exited. */
 export function residentBytes(pid: number): number {
   try {
     const status = Deno.readTextFileSync(`/proc/${pid}/status`);

@@ -21,12 +21,12 @@ export interface ApiServerOptions {
   readonly log: (line: string) => void;
 }
 
-/** One line of the table. */
+/** One row of the result table. */
 export interface Figure {
   readonly what: string;
   readonly value: number;
   readonly unit: string;
-  /** "" where none is set. */
+  /** The target value, or "" if there is none. */
   readonly goal: string;
 }
 
@@ -45,7 +45,7 @@ const settleMs = 2_000;
 const memoryObjects = 10_000;
 const memoryWatches = 2_000;
 
-/** Brings up a cluster, measures, takes it away. METHOD.md says what each figure means. */
+/** Starts a cluster, runs the steps and removes the cluster. METHOD.md explains each figure. */
 export async function benchApiServer(options: ApiServerOptions): Promise<ApiServerResult> {
   const { log, profile, ...input } = options;
   const machine = await describeMachine();
@@ -100,7 +100,7 @@ function targetOf(cluster: LiveCluster): ApiTarget {
   };
 }
 
-/** One run of it warms up: connections and compiled code are there before the measured one. */
+/** Measures watch fan-out after a warm-up run that opens connections and compiles the code. */
 async function fanOutStep(
   cluster: LiveCluster,
   target: ApiTarget,
@@ -132,7 +132,7 @@ async function fanOutStep(
   ]);
 }
 
-/** Heaps only shrink when they are collected: what the process keeps after a while is a multiple of what it holds. */
+/** Measures memory per CRD. Heaps shrink only when collected, so resident growth is a multiple of the live data. */
 async function definitionsStep(
   cluster: LiveCluster,
   target: ApiTarget,
@@ -208,7 +208,7 @@ async function memoryFigures(): Promise<Figure[]> {
   ];
 }
 
-/** A figure a line, beside its goal. */
+/** Formats one figure per line, next to its goal. */
 export function tableOf({ figures, machine }: Pick<ApiServerResult, "figures" | "machine">): string {
   const width = Math.max(...figures.map(({ what }) => what.length));
   const lines = figures.map(({ what, value, unit, goal }) =>

@@ -5,17 +5,17 @@ import { inParallel } from "../workers.ts";
 
 /** The target of the steps: live apiservers, or one in this process in a test. */
 export interface ApiTarget {
-  /** One an apiserver. */
+  /** One transport per apiserver. */
   readonly transports: readonly Transport[];
   /** Default: `default`. */
   readonly namespace?: string;
-  /** Default: through the first transport. */
+  /** Opens a watch. By default watches use the first transport. */
   readonly openWatch?: OpenWatch;
-  /** CPU seconds so far of all apiservers and of the first alone. */
+  /** Returns the CPU seconds used so far by all apiservers and by the first one. */
   cpu(): Promise<{ readonly all: number; readonly first: number }>;
 }
 
-/** Resolves when the watch is open; `chunks` when so many lines have come, with the number of pieces that they came in. */
+/** Resolves when the watch is open. `chunks` resolves to the number of chunks read once `lines` lines arrived. */
 export type OpenWatch = (path: string, lines: number) => Promise<{ readonly chunks: Promise<number> }>;
 
 export interface StepResult {
@@ -29,7 +29,7 @@ const namespaceOf = (target: ApiTarget) => target.namespace ?? "default";
 const podPadding = "x".repeat(300);
 const configMapPadding = "x".repeat(1_750);
 
-/** No scheduler looks at it. */
+/** Returns the JSON of a pod that no scheduler handles. */
 function podBody(name: string): Uint8Array {
   return utf8(JSON.stringify({
     apiVersion: "v1",
@@ -47,7 +47,7 @@ function podBody(name: string): Uint8Array {
   }));
 }
 
-/** @throws for every answer that is no success */
+/** @throws if the response is not 2xx */
 export async function send(
   transport: Transport | undefined,
   method: string,
@@ -64,7 +64,7 @@ export async function send(
   if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${await response.text()}`);
 }
 
-/** `count` pods, by `clients` loops. @param prefix of their names */
+/** Creates `count` pods named after `prefix`, with `clients` concurrent loops. */
 export async function createPods(
   target: ApiTarget,
   { count, clients, prefix }: { readonly count: number; readonly clients: number; readonly prefix: string },
@@ -86,7 +86,7 @@ export async function createPods(
   };
 }
 
-/** The whole list of pods, `times` times, from the first apiserver. Samples: until the first byte of the body. */
+/** Lists all pods `times` times from the first apiserver. Each sample is the time to the body's first byte. */
 export async function listPods(target: ApiTarget, times: number): Promise<StepResult> {
   const transport = target.transports[0];
   if (transport === undefined) throw new Error("No apiserver");
@@ -121,13 +121,14 @@ export interface Fanout {
   readonly watchers: number;
   readonly events: number;
   readonly clients: number;
-  /** Called when all watches are open, and nothing has happened on them for a while. */
+  /** Called when all watches are open and have been idle for a while. */
   readonly opened?: () => Promise<void>;
 }
 
 /**
- * `watchers` watches of ConfigMaps on the first apiserver, then `events` new ones of 2 KB by `clients` loops through it.
- * Deliveries are counted by their line ends. Samples: from the call of a write until the last watcher has all of them.
+ * Opens `watchers` ConfigMap watches on the first apiserver, then creates `events` ConfigMaps of 2 KB there with
+ * `clients` loops. Deliveries are counted by newlines. The sample is the time from the first write until every watcher
+ * has received all events.
  */
 export async function fanOut(target: ApiTarget, { watchers, events, clients, opened }: Fanout): Promise<StepResult> {
   const transport = target.transports[0];
@@ -183,7 +184,7 @@ async function countLines(body: ReadableStream<Uint8Array>, count: number): Prom
   return chunks;
 }
 
-/** Text is searched many bytes at a time, a typed array one by one. */
+/** Counts newlines. It takes a string because strings are searched much faster than typed arrays. */
 export function linesIn(text: string): number {
   let count = 0;
   for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) count++;

@@ -43,7 +43,7 @@ export async function idleWatchBytes(count: number): Promise<number> {
   return spent / count;
 }
 
-/** Both ends of a connection, without a socket. */
+/** Connects an HTTP/2 client to the server in memory, without a socket. */
 function connect(server: ApiServer): Http2Connection {
   let toServer: (bytes: Uint8Array) => void = () => {};
   let ended: () => void = () => {};

@@ -6,7 +6,7 @@ import { toolPlatform } from "../../cluster/mod.ts";
 
 const patienceMs = 60_000;
 
-/** Creates pods, and says when a watch with a field selector has shown each. */
+/** Creates pods and waits until each appears in a watch with a field selector. */
 export class Arrivals implements Disposable {
   readonly #client: RestClient;
   readonly #informer: Informer<Pod>;

@@ -4,14 +4,14 @@ import { http2 } from "../../platform/deno/mod.ts";
 import type { Field, Http2Connection, Http2Stream } from "../../platform/http2/mod.ts";
 import { linesIn, type OpenWatch } from "../apiserver/steps.ts";
 
-/** kube-apiserver takes 100, and may still count one that has just ended. */
+/** kube-apiserver allows 100 streams per connection and may still count one that has just ended. */
 const watchesPerConnection = 50;
-/** So many in a row may end before their first event. */
+/** The maximum number of consecutive watches that may end without an event. */
 const emptyWatchesMax = 100;
-/** More than one event. */
+/** The length of stream text kept for resuming. It must exceed one event. */
 const tailLength = 4_096;
 
-/** Counts in the frames themselves: through a whole client, one process reads a thousand watches more slowly than they come. */
+/** Opens watches that count events in raw HTTP/2 frames. A full client cannot keep up with a thousand watches. */
 export function bareWatches({ endpoints, tls = {}, token }: TransportOptions, stack: AsyncDisposableStack): OpenWatch {
   const { host, hostname, port, pathname } = new URL(endpoints[0] ?? "");
   const fields: Field[] = [[":method", "GET"], [":scheme", "https"], [":authority", host]];
@@ -23,7 +23,7 @@ export function bareWatches({ endpoints, tls = {}, token }: TransportOptions, st
   return async (path, lines) => {
     const connection = await (connections[Math.floor(opened++ / watchesPerConnection)] ??= dial());
     const answered = Promise.withResolvers<void>();
-    /** kube-apiserver ends watchers that fall behind: they go on where they were, as an informer would. */
+    /** kube-apiserver ends watches that fall behind, so resume from the last version, as an informer would. */
     async function follow(from: string, left: number, idle = 0): Promise<number> {
       const stream = connection.open([[":path", pathname.replace(/\/$/, "") + from], ...fields], true);
       const { seen, chunks, tail } = await count(stream, left, answered.resolve);
@@ -39,7 +39,7 @@ export function bareWatches({ endpoints, tls = {}, token }: TransportOptions, st
   };
 }
 
-/** Until so many lines have come, or the server ends the watch in order. */
+/** Reads the stream until `lines` lines have arrived or the server ends the watch cleanly. */
 function count(stream: Http2Stream, lines: number, onOpen: () => void) {
   const read = { seen: 0, chunks: 0, tail: "" };
   return new Promise<typeof read>((resolve, reject) => {

@@ -1,7 +1,7 @@
 import { percentile } from "../store/compare.ts";
 import type { Mishaps } from "./vitals.ts";
 
-/** One stretch of a long run. Its mishaps count from the run's beginning. */
+/** The figures of one interval of a long run. Its disruption counts are cumulative since the run began. */
 export interface Stretch extends Mishaps {
   readonly podsPerSecond: number;
   /** From a pod's creation until it is seen Running. */
@@ -11,7 +11,7 @@ export interface Stretch extends Mishaps {
   readonly memoryMb: Readonly<Record<string, number>>;
 }
 
-/** Collectors let a heap swing by about so much, and a shared machine its speed. */
+/** The allowed growth factors. Garbage collection and a shared machine cause about this much variation. */
 const memoryGrowthMax = 1.25;
 const latencyGrowthMax = 1.5;
 

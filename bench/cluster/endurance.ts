@@ -16,12 +16,12 @@ export interface EnduranceOptions {
   readonly profile: string | undefined;
 }
 
-/** Kept for the usual hour they would be what grows, until the store is at its quota. */
+/** A short TTL. With the default of one hour, Events would accumulate until the store reached its quota. */
 const eventTtlMs = 60_000;
 const stretchesMax = 60;
 const stretchSecondsMin = 10;
 
-/** Pods are created, scheduled, run and deleted as fast as the cluster can, for long. */
+/** Creates, schedules, runs and deletes pods at the cluster's maximum rate for a long time. */
 export async function benchEndurance(input: EnduranceOptions, log: (line: string) => void) {
   const { seconds, nodes: hollowNodes, concurrency, controlPlanes, profile } = input;
   const machine = await describeMachine();

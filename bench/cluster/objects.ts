@@ -1,12 +1,12 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 
-/** Ready, without a kubelet. */
+/** Returns a Ready node that has no kubelet. */
 export function bareNode(index: number): Node {
   const capacity = { cpu: "4", memory: "32Gi", pods: "110" };
   return { metadata: { name: `node-${index}` }, status: { capacity, conditions: [{ type: "Ready", status: "True" }] } };
 }
 
-/** @param node the index of the {@linkcode bareNode} that it is bound to; absent: it is to be scheduled */
+/** @param node the index of the {@linkcode bareNode} to bind the pod to; if omitted, the pod is unbound */
 export function smallPod(index: number, node?: number): Pod {
   const resources = { requests: { cpu: "100m", memory: "500Mi" } };
   return {

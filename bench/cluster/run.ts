@@ -10,7 +10,7 @@ import { anyCluster, checkout, kubernetes, type Subject } from "./subject.ts";
 
 export interface ClusterOptions {
   readonly only: readonly ClusterStep[] | undefined;
-  /** `kubernetes`, and directories of other checkouts. */
+  /** The peers to compare with: `kubernetes` or directories of other checkouts. */
   readonly against: readonly string[] | undefined;
   readonly kubeconfig: string | undefined;
   readonly runs: number;
@@ -23,11 +23,11 @@ export interface ClusterResult {
   readonly input: ClusterOptions;
   readonly machine: Machine;
   readonly subjects: readonly string[];
-  /** The values of each subject's runs, by row. */
+  /** The measured values, indexed by row name, subject and run. */
   readonly figures: Readonly<Record<string, number[][]>>;
 }
 
-/** Each step on a new cluster of each subject, there and back: A B B A. */
+/** Runs each step on a new cluster of each subject, in alternating order (A B B A). */
 export async function benchCluster(input: ClusterOptions, log: (line: string) => void): Promise<ClusterResult> {
   const { only = clusterSteps, against = [], kubeconfig, runs, percent, controlPlanes } = input;
   const subjects = [
@@ -40,7 +40,7 @@ export async function benchCluster(input: ClusterOptions, log: (line: string) =>
   for (const step of new Set(only)) {
     const { needsSauropod, measure } = steps[step];
     const able = subjects.filter(({ isSauropod }) => isSauropod || !needsSauropod);
-    // The first start of a checkout fetches and compiles.
+    // Warm up, because the first start of a checkout downloads and compiles code.
     if (step === "up") { for (const subject of able) await measure(subject, () => 0); }
     for (let run = 0; run < runs; run++) {
       for (const subject of run % 2 === 0 ? able : able.toReversed()) {
@@ -68,7 +68,7 @@ async function peerOf(peer: string, controlPlanes: number): Promise<Subject> {
   return checkout(basename(peer), peer, controlPlanes);
 }
 
-/** Means with their range, and ours over each peer's. */
+/** Formats each mean with its range, and the ratio of Sauropod's mean to each peer's. */
 export function tableOf({ subjects, figures }: Pick<ClusterResult, "subjects" | "figures">): string {
   const mean = (values: readonly number[]) => values.reduce((sum, each) => sum + each, 0) / values.length;
   const cell = (values: readonly number[]) =>

@@ -23,7 +23,7 @@ export interface ScaleOptions {
 const writers = 256;
 const settleMs = 3_000;
 
-/** One cluster at a tenth of the size and then at all of it: what grows, and by how much. */
+/** Measures one cluster at a tenth of the size and then at full size, to show how each figure grows. */
 export async function benchScale(input: ScaleOptions, log: (line: string) => void) {
   const machine = await describeMachine();
   await using cluster = await startLiveCluster({ controlPlanes: input.controlPlanes, hollowNodes: 0, log });
@@ -90,7 +90,7 @@ async function latencies(cluster: LiveCluster, size: { nodes: number; pods: numb
     () => direct.list(pods, { fieldSelector: `spec.nodeName=node-${random.int(size.nodes)}` }),
   );
   await time("list by a label", 20, (i) => direct.list(pods, { labelSelector: `app=app-${i}` }));
-  // Read and let go: to put so much together in one buffer takes this process longer than the apiserver takes to send it.
+  // Discard the body: buffering it would take this process longer than the apiserver takes to send it.
   await time("list all pods", 3, async () => {
     const transport = must(cluster.transports[0], "an apiserver");
     const { status, body } = await transport(pathOf(pods), { method: "GET", headers: {}, stream: true });

@@ -16,12 +16,12 @@ export type Figures = Readonly<Record<string, number>>;
 
 interface Step {
   readonly needsSauropod: boolean;
-  /** @param sized what becomes of a usual count or time */
+  /** @param sized scales a default count or duration by `--percent` */
   measure(subject: Subject, sized: (usual: number) => number): Promise<Figures>;
 }
 
 const clients = 32;
-/** Every release takes these. */
+/** Flags that every release accepts. */
 const controlPlaneAlone = ["--workers=0", "--hollow-nodes=1"];
 
 export const steps: Readonly<Record<ClusterStep, Step>> = {
@@ -39,7 +39,7 @@ async function up(subject: Subject): Promise<Figures> {
     figures[`${["up", ...flags].join(" ")}, s`] = cluster.upMs / 1_000;
     figures[`${["up and status", ...flags].join(" ")}, s`] = cluster.allReadyMs / 1_000;
     figures[`${["components' CPU during up", ...flags].join(" ")}, s`] = sum(cluster, cpuSeconds);
-    // Each process frees what its start needed, once it is idle.
+    // Wait until the processes are idle and have freed their start-up memory.
     await sleep(8_000);
     figures[`${["memory after up", ...flags].join(" ")}, MB`] = sum(cluster, residentBytes) / 1e6;
   }
@@ -48,7 +48,7 @@ async function up(subject: Subject): Promise<Figures> {
 
 async function idle(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
   await using cluster = await subject.start([]);
-  // Half a minute after its start every engine collects its whole heap, once.
+  // Wait for the full garbage collection that V8 runs once, half a minute after start.
   await sleep(sized(45_000));
   const [before, spanMs] = [sum(cluster, cpuSeconds), sized(15_000)];
   await sleep(spanMs);
@@ -60,7 +60,7 @@ async function idle(subject: Subject, sized: (usual: number) => number): Promise
 
 async function create(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
   await using cluster = await subject.start(controlPlaneAlone);
-  await using target = await ownNamespace(cluster);
+  await using target = await temporaryNamespace(cluster);
   await createPods(target, { count: sized(3_000), clients, prefix: "warm" });
   const { figures, samplesMs } = await createPods(target, { count: sized(7_000), clients, prefix: "pod" });
   return {
@@ -72,7 +72,7 @@ async function create(subject: Subject, sized: (usual: number) => number): Promi
 
 async function fanout(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
   await using cluster = await subject.start(controlPlaneAlone);
-  await using target = await ownNamespace(cluster);
+  await using target = await temporaryNamespace(cluster);
   await fanOut(target, { watchers: sized(50), events: sized(500), clients });
   const { figures } = await fanOut(target, { watchers: sized(1_000), events: sized(500), clients });
   return {
@@ -98,12 +98,12 @@ function sum({ pids }: Running, of: (pid: number) => number): number {
   return pids.length === 0 ? NaN : pids.reduce((all, pid) => all + of(pid), 0);
 }
 
-/** Somebody else's cluster is left as it was found. */
-async function ownNamespace(cluster: Running): Promise<ApiTarget & AsyncDisposable> {
+/** Creates a temporary namespace, so that an external cluster is left as it was found. */
+async function temporaryNamespace(cluster: Running): Promise<ApiTarget & AsyncDisposable> {
   const { client, transport, openWatch } = cluster;
   const namespace = `sauropod-bench-${crypto.randomUUID().slice(0, 8)}`;
   await client.create(namespaces, { metadata: { name: namespace } });
-  // There may be no controller to make it.
+  // The cluster may have no controller that creates the default service account.
   await client.create(serviceAccounts, { metadata: { name: "default", namespace } }).catch((error) => {
     if (!isAlreadyExists(error)) throw error;
   });

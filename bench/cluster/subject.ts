@@ -10,30 +10,30 @@ import { startUpstream } from "../../tests/long/upstream.ts";
 import type { OpenWatch } from "../apiserver/steps.ts";
 import { bareWatches } from "./bare_watches.ts";
 
-/** A cluster that is measured from outside, whoever made it. */
+/** A running cluster of any implementation, measured from outside. */
 export interface Running extends AsyncDisposable {
-  /** To one apiserver. */
+  /** A transport to one apiserver. */
   readonly transport: ClosableTransport;
   readonly client: RestClient;
   readonly openWatch: OpenWatch;
-  /** None where it is somebody else's. */
+  /** The cluster's processes. Empty for an external cluster. */
   readonly pids: readonly number[];
   readonly upMs: number;
-  /** Until a `status` after `up` has ended, which waits for the standbys. */
+  /** The time until `up` and a following `status`, which waits for the standbys, have finished. */
   readonly allReadyMs: number;
 }
 
 export interface Subject {
   readonly name: string;
-  /** Whether it takes the flags of `cluster up`; the others ignore them. */
+  /** Whether `start` uses the flags of `cluster up`. Other subjects ignore them. */
   readonly isSauropod: boolean;
   start(flags: readonly string[]): Promise<Running>;
 }
 
-/** A peer that is slow under load is to be measured, not given up. */
+/** A long timeout, so that a peer that is slow under load is still measured. */
 const requestTimeoutMs = 120_000;
 
-/** Sauropod of any commit, by its own command line. */
+/** Returns a subject that starts the Sauropod checkout in `directory` through that checkout's own CLI. */
 export function checkout(name: string, directory: string, controlPlanes: number): Subject {
   return {
     name,
@@ -50,16 +50,17 @@ export function checkout(name: string, directory: string, controlPlanes: number)
       const upMs = performance.now() - startedAt;
       const printed = await cli("status", "--output=json");
       const allReadyMs = performance.now() - startedAt;
-      const { components, kubeconfig } = JSON.parse(printed) as ClusterStatus; // the same in every release
+      // This output is the same in every release.
+      const { components, kubeconfig } = JSON.parse(printed) as ClusterStatus;
       const access = await connect(kubeconfig, stack, components.find(({ kind }) => kind === "apiserver")?.address);
       const supervisor: { pid: number } = JSON.parse(await Deno.readTextFile(`${home}/default/run/supervisor.pid`));
       const pids = [...new Set([supervisor.pid, ...components.flatMap(({ pid }) => pid ?? [])])];
-      return { ...access, pids, upMs, allReadyMs, ...handedOver(stack) };
+      return { ...access, pids, upMs, allReadyMs, ...moveOwnership(stack) };
     },
   };
 }
 
-/** One kube-apiserver and one kube-scheduler from the PATH, with so many members of etcd. */
+/** Returns a subject that runs kube-apiserver and kube-scheduler from the PATH, with `members` etcd members. */
 export function kubernetes(members: number): Subject {
   return {
     name: "Kubernetes",
@@ -74,7 +75,7 @@ export function kubernetes(members: number): Subject {
         pids: upstream.pids,
         upMs: NaN,
         allReadyMs: NaN,
-        ...handedOver(stack),
+        ...moveOwnership(stack),
       };
     },
   };
@@ -86,17 +87,17 @@ export function anyCluster(kubeconfig: string): Subject {
     isSauropod: false,
     async start() {
       await using stack = new AsyncDisposableStack();
-      return { ...await connect(kubeconfig, stack), pids: [], upMs: NaN, allReadyMs: NaN, ...handedOver(stack) };
+      return { ...await connect(kubeconfig, stack), pids: [], upMs: NaN, allReadyMs: NaN, ...moveOwnership(stack) };
     },
   };
 }
 
-function handedOver(stack: AsyncDisposableStack): AsyncDisposable {
+function moveOwnership(stack: AsyncDisposableStack): AsyncDisposable {
   const kept = stack.move();
   return { [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** @param server in the place of the kubeconfig's */
+/** @param server overrides the server in the kubeconfig */
 async function connect(kubeconfig: string, stack: AsyncDisposableStack, server?: string) {
   const text = await readUserFile(kubeconfig);
   try {
@@ -120,6 +121,6 @@ async function runCli(directory: string, home: string, args: readonly string[]):
     stdin: "null",
   }).output();
   if (success) return new TextDecoder().decode(stdout);
-  const lastWords = new TextDecoder().decode(stderr).trim().split("\n").slice(-3).join("\n");
-  throw new CliError(exitCode.failed, `cluster ${args[0]} failed in ${directory}:\n${lastWords}`);
+  const stderrTail = new TextDecoder().decode(stderr).trim().split("\n").slice(-3).join("\n");
+  throw new CliError(exitCode.failed, `cluster ${args[0]} failed in ${directory}:\n${stderrTail}`);
 }

@@ -4,7 +4,7 @@ import { requireRunning } from "../../cluster/operations/control/processes.ts";
 import { residentBytes } from "../../cluster/system/processes.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 
-/** Counts that stand still in a cluster to which nothing happens. */
+/** Counters that stay constant in an undisturbed cluster. */
 export interface Mishaps {
   /** The store's Raft term. */
   readonly term: number;
@@ -25,13 +25,13 @@ export async function mishapsOf({ spec, platform, direct }: LiveCluster): Promis
   };
 }
 
-const holders = ["store", "apiserver", "scheduler", "controller-manager", "hollow-nodes"];
+const objectHoldingKinds = ["store", "apiserver", "scheduler", "controller-manager", "hollow-nodes"];
 
-/** Megabytes of the largest process of each kind that holds objects, and of `all` processes together. */
+/** Returns the resident MB of the largest process of each kind that holds objects, and the total as `all`. */
 export async function memoryByKind(cluster: LiveCluster): Promise<Record<string, number>> {
   const sizes = [...await cluster.pids()].map(([name, pid]) => ({ name, mb: Math.round(residentBytes(pid) / 1e6) }));
   const largest: Record<string, number> = {};
-  for (const kind of holders) {
+  for (const kind of objectHoldingKinds) {
     for (const { name, mb } of sizes) if (name.startsWith(kind)) largest[kind] = Math.max(largest[kind] ?? 0, mb);
   }
   return { ...largest, all: sizes.reduce((sum, { mb }) => sum + mb, 0) };

@@ -10,12 +10,12 @@ import { percentile } from "../store/compare.ts";
 import { openPodLoad } from "./pods.ts";
 import { cpuByKind, pidsOf, privateBytes } from "./processes.ts";
 
-/** A whole cluster whose pods are real: how long they take, and what they cost. */
+/** Options for measuring pod start latency and cost on a full cluster with real containers. */
 
 export interface LiveOptions {
-  /** One after the other, of which each counts. */
+  /** The number of pods started sequentially. Each gives one sample. */
   readonly pods: number;
-  /** At once. */
+  /** The number of pods started concurrently. */
   readonly burst: number;
   readonly controlPlanes: number;
   readonly workers: number;
@@ -25,18 +25,18 @@ export interface LiveOptions {
 
 export interface LiveResult {
   readonly figures: readonly Figure[];
-  /** Raw, in the order in which the pods ran. */
+  /** The raw samples, in the order in which the pods ran. */
   readonly samplesMs: Readonly<Record<string, readonly number[]>>;
-  /** CPU milliseconds a pod of the burst, by kind of component. */
+  /** CPU milliseconds per pod of the burst, by component kind. */
   readonly cpuMsPerPodByKind: Readonly<Record<string, number>>;
 }
 
 const warmUpPods = 6;
-/** Statuses and events are still written when the last pod runs. */
+/** The wait for status and Event writes that continue after the last pod is running. */
 const settleMs = 3_000;
 const idleMs = 20_000;
-/** The runtime's own processes beside a pod's programs. With containerd these are its shims and pause containers. */
-const ownPrograms = { container: /\/boot$|sauropod-shim|[:/]pause\b/, cri: /\/containerd-shim[^/]*$/ } as const;
+/** Matches each runtime's helper processes. For containerd these are its shims and pause containers. */
+const runtimeHelpers = { container: /\/boot$|sauropod-shim|[:/]pause\b/, cri: /\/containerd-shim[^/]*$/ } as const;
 
 export async function benchLive(runtime: WorkerOptions["runtime"], options: LiveOptions): Promise<LiveResult> {
   const { log, profile } = options;
@@ -56,7 +56,7 @@ export async function benchLive(runtime: WorkerOptions["runtime"], options: Live
     const result = await measure(cluster, { ...options, runtime });
     return { ...result, figures: [row("cluster up", upSeconds, "s"), ...result.figures] };
   } finally {
-    await Deno.remove(directory, { recursive: true }).catch(() => {}); // containerd may hold some of it, until it ends
+    await Deno.remove(directory, { recursive: true }).catch(() => {}); // containerd may keep files busy until it exits.
   }
 }
 
@@ -82,7 +82,7 @@ async function measure(cluster: LiveCluster, options: Measured): Promise<LiveRes
 
   const isKubelet = (name: string) => name.startsWith("kubelet");
   const stopProfiles = profile === undefined ? null : await profileCluster(cluster, profile, isKubelet);
-  if (stopProfiles !== null) await sleep(settleMs); // they stand still while profilers start
+  if (stopProfiles !== null) await sleep(settleMs); // Processes pause while their profilers start.
   const before = { cpu: cpu(), kubelets: sum(kubelets) };
   const began = performance.now();
   const burst = await load.atOnce(options.burst);
@@ -91,7 +91,7 @@ async function measure(cluster: LiveCluster, options: Measured): Promise<LiveRes
   const spent = difference(before.cpu, cpu(), options.burst, (kind) => (emptyRate.get(kind) ?? 0) * seconds);
   for (const file of await stopProfiles?.() ?? []) log(`wrote ${file}`);
   log(`${runtime}: ${options.burst} pods at once`);
-  const ownBytes = sum(pidsOf(ownPrograms[runtime]));
+  const ownBytes = sum(pidsOf(runtimeHelpers[runtime]));
   const grown = sum(kubelets) - before.kubelets;
   const fullRate = await rateOf(cpu);
   await load.removeAll();
@@ -150,7 +150,7 @@ function round(value: number): number {
   return Math.round(value * 100) / 100;
 }
 
-/** The same name and programs as containerd's in the run beside. */
+/** Loads an image with the same name and programs as the one in the containerd run. */
 async function loadImage(cluster: LiveCluster): Promise<void> {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-bench-image-" });
   try {

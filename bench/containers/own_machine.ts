@@ -1,16 +1,16 @@
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 
 /**
- * Pods have addresses, and containerd leaves mounts and processes: the benchmark runs in namespaces of its own, so that
- * nothing it makes reaches anybody, and all of it ends with it.
+ * Pods get IP addresses, and containerd leaks mounts and processes. The benchmark therefore runs in its own Linux
+ * namespaces, which isolate everything it creates and disappear when it exits.
  */
 
 const variable = "SAUROPOD_BENCH_MACHINE";
 const flags = ["--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"];
-/** The shell stays: it is the first process there, and waits for those that nobody else does. */
+/** The shell does not `exec`, because as PID 1 it must reap orphaned processes. */
 const prepare = 'ip link set lo up && mount -t tmpfs tmpfs /run && "$@"; exit $?';
 
-/** Runs this program again in such namespaces. @return its exit code; null: this is that one */
+/** Re-runs this program in new namespaces and returns its exit code. Returns null when already inside them. */
 export async function onOwnMachine(args: readonly string[]): Promise<number | null> {
   if (Deno.env.get(variable) === "own") return null;
   if (Deno.build.os !== "linux" || Deno.uid() !== 0) {

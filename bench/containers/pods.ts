@@ -3,14 +3,14 @@ import { pods as podsInfo } from "../../api/resources.ts";
 import { createInformer } from "../../client/mod.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 
-/** Creates pods as `kubectl run` does, and learns from a watch how they come on. */
+/** Creates pods as `kubectl run` does and follows their progress with a watch. */
 
 const timeoutMs = 120_000;
 
 export interface PodLoad {
-  /** One after the other; each begins when the one before runs. @return milliseconds from the POST until it runs */
+  /** Starts each pod once the previous one runs. Returns each pod's milliseconds from POST to Running. */
   inTurn(count: number): Promise<number[]>;
-  /** All at once. @return milliseconds from the first POST until each runs, the shortest first */
+  /** Starts all pods concurrently. Returns each pod's milliseconds from the first POST to Running, ascending. */
   atOnce(count: number): Promise<number[]>;
   /** Resolves when no pod is left. */
   removeAll(): Promise<void>;
@@ -19,11 +19,11 @@ export interface PodLoad {
 
 export async function openPodLoad(cluster: LiveCluster, image: string): Promise<PodLoad> {
   const runningAt = new Map<string, number>();
-  const there = new Set<string>();
+  const existingPods = new Set<string>();
   let changed = Promise.withResolvers<void>();
   const note = ({ metadata, status }: Readonly<Pod>) => {
     const name = metadata?.name ?? "";
-    there.add(name);
+    existingPods.add(name);
     if (status?.phase === "Running" && !runningAt.has(name)) runningAt.set(name, performance.now());
     changed.resolve();
   };
@@ -37,18 +37,18 @@ export async function openPodLoad(cluster: LiveCluster, image: string): Promise<
     added: note,
     updated: (_, pod) => note(pod),
     deleted({ metadata }) {
-      there.delete(metadata?.name ?? "");
+      existingPods.delete(metadata?.name ?? "");
       changed.resolve();
     },
   });
   informer.start();
   await informer.synced;
 
-  async function until(what: string, isSo: () => boolean): Promise<void> {
+  async function until(what: string, condition: () => boolean): Promise<void> {
     const deadline = Promise.withResolvers<never>();
     const timer = setTimeout(() => deadline.reject(new Error(`Still waiting until ${what}`)), timeoutMs);
     try {
-      while (!isSo()) {
+      while (!condition()) {
         changed = Promise.withResolvers();
         await Promise.race([changed.promise, deadline.promise]);
       }
@@ -83,13 +83,13 @@ export async function openPodLoad(cluster: LiveCluster, image: string): Promise<
     },
     async removeAll() {
       await cluster.client.deleteCollection(podsInfo, { namespace: "default", gracePeriodSeconds: 0 });
-      await until("all pods have gone", () => there.size === 0);
+      await until("all pods have gone", () => existingPods.size === 0);
     },
     stop: () => informer.stop(),
   };
 }
 
-/** As `kubectl run NAME --image=IMAGE -- sleep 1000000`. */
+/** Returns the pod that `kubectl run NAME --image=IMAGE -- sleep 1000000` creates. */
 function podObject(name: string, image: string): Pod {
   return {
     apiVersion: "v1",

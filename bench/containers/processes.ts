@@ -9,7 +9,7 @@ const clockTicksPerSecond = 100;
 
 interface Process {
   readonly parent: number;
-  /** User and system time, seconds: of itself, and of children that have ended and were waited for. */
+  /** User plus system CPU seconds of the process itself (`own`) and of its reaped children (`ended`). */
   readonly own: number;
   readonly ended: number;
 }
@@ -27,13 +27,13 @@ function readProcesses(): Map<number, Process> {
         ended: seconds(16) + seconds(17),
       });
     } catch {
-      continue; // It ended meanwhile: its parent has its time.
+      continue; // The process exited, so its time is counted in its parent.
     }
   }
   return found;
 }
 
-/** Pids of `roots` and of all below them. */
+/** Returns the pids of `roots` and of all their descendants. */
 function treeOf(processes: ReadonlyMap<number, Process>, roots: Iterable<number>): Set<number> {
   const children = new Map<number, number[]>();
   for (const [pid, { parent }] of processes) children.set(parent, [...children.get(parent) ?? [], pid]);
@@ -48,9 +48,9 @@ function treeOf(processes: ReadonlyMap<number, Process>, roots: Iterable<number>
 }
 
 /**
- * CPU seconds so far by kind of component; `children` is all that they started and that is no component.
- * @param components pids by name, `kubelet-worker-1`
- * @param others whose processes count as children, too: a container runtime's
+ * Returns CPU seconds so far by component kind. `children` covers all descendants that are not components.
+ * @param components pids by component name, such as `kubelet-worker-1`
+ * @param others more pids to count as children, such as a container runtime's
  */
 export function cpuByKind(
   components: ReadonlyMap<string, number>,
@@ -68,7 +68,7 @@ export function cpuByKind(
   return kinds;
 }
 
-/** A process's memory that no other has: pages of its own, and the tables that find them. */
+/** Returns a process's private memory: its anonymous pages and page tables. */
 export function privateBytes(pid: number): number {
   try {
     const rollup = Deno.readTextFileSync(`/proc/${pid}/smaps_rollup`);
@@ -83,7 +83,7 @@ function kilobytes(text: string, field: string): number {
   return Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, "m").exec(text)?.[1] ?? 0);
 }
 
-/** Pids of all that run such a program, by its path. The benchmark has a pid namespace of its own: they are its cluster's. */
+/** Returns the pids whose executable path matches. The benchmark's PID namespace contains only its own cluster. */
 export function pidsOf(programs: RegExp): number[] {
   const found: number[] = [];
   for (const { name } of Deno.readDirSync("/proc")) {
@@ -91,7 +91,7 @@ export function pidsOf(programs: RegExp): number[] {
     try {
       if (programs.test(Deno.readLinkSync(`/proc/${name}/exe`))) found.push(Number(name));
     } catch {
-      continue; // It has ended, or is the kernel's.
+      continue; // The process has exited or is a kernel thread.
     }
   }
   return found;

@@ -11,7 +11,7 @@ export { tableOf } from "../apiserver/run.ts";
 
 export interface ContainersOptions extends LiveOptions {
   readonly steps: readonly ContainerStep[];
-  /** Single containers, each beside one of runc's. */
+  /** The number of single containers to start, each followed by one under runc. */
   readonly starts: number;
   readonly seed: number;
 }

@@ -10,16 +10,16 @@ export interface ContainerStartResult {
   readonly startMs: Summary;
   /** From the call until the program, `true`, has ended and its state is known. */
   readonly runMs: Summary;
-  /** The same by runc, in turn with ours; null where it is not installed. */
+  /** The same as `runMs` for runc, in alternating runs. Null if runc is not installed. */
   readonly runcRunMs: Summary | null;
   /** The time from starting a command in a running container to its exit code. */
   readonly execMs: Summary;
-  /** Memory of a container's shim alone, and of a sandbox. */
+  /** The private memory of a container's shim and of a sandbox. */
   readonly shimBytes: number;
   readonly sandboxBytes: number;
 }
 
-/** How long a container takes to start, and what it costs while it runs. Needs root and busybox-static. */
+/** Measures a container's start latency and memory overhead. Needs root and busybox-static. */
 export async function benchContainerStart({ runs }: { readonly runs: number }): Promise<ContainerStartResult> {
   const machine = await describeMachine();
   const [start, run, byRunc, exec] = Array.from({ length: 4 }, () => new Latency()) as [
@@ -67,7 +67,7 @@ export async function benchContainerStart({ runs }: { readonly runs: number }): 
   };
 }
 
-/** Without pages of its list, which are as they are on the disk: the kernel takes those back when it needs them. */
+/** Returns a process's anonymous memory. File-backed pages are excluded because the kernel can reclaim them. */
 async function privateBytes(pid: number): Promise<number> {
   const text = await Deno.readTextFile(`/proc/${pid}/smaps_rollup`);
   return 1024 * Number(/^Anonymous:\s+(\d+) kB$/m.exec(text)?.[1] ?? 0);

@@ -14,7 +14,7 @@ export interface UnpackCosts {
 const layerBytes = 90_000_000;
 const words = 'the quick container runs over a lazy machine 0123456789 {"key": [true, null]}; return';
 
-/** Some 1,200 files from 100 bytes to 600 KB, most of them small, which compress to a third: as a distribution's. */
+/** Builds a layer like a distribution's: about 1,200 mostly small files (100 B to 600 KB) that compress to a third. */
 function layer(seed: number): Uint8Array<ArrayBuffer> {
   const { next } = prng(seed);
   const vocabulary = words.split(" ");
@@ -32,7 +32,7 @@ function layer(seed: number): Uint8Array<ArrayBuffer> {
   return tarOf(files);
 }
 
-/** A layer as registries serve it, by the program that unpacks images and by `tar`, in turn: A B B A. */
+/** Unpacks a gzipped layer with Sauropod's unpacker and with `tar`, in alternating order (A B B A). */
 export async function benchUnpack(
   { pairs, seed }: { readonly pairs: number; readonly seed: number },
 ): Promise<UnpackCosts> {
@@ -43,9 +43,9 @@ export async function benchUnpack(
   async function measure(who: "ours" | "tar"): Promise<void> {
     const target = `${directory}/${++runs}`;
     await Deno.mkdir(target);
-    const before = endedChildren();
+    const before = reapedChildrenCpuSeconds();
     await (who === "ours" ? unpackOurs(blob, target) : unpackByTar(blob, target));
-    costs[who].push(endedChildren() - before);
+    costs[who].push(reapedChildrenCpuSeconds() - before);
     await Deno.remove(target, { recursive: true });
   }
   try {
@@ -71,8 +71,8 @@ async function unpackByTar(blob: string, directory: string): Promise<void> {
   if (!success) throw new Error("tar could not unpack the layer");
 }
 
-/** CPU seconds of this process's children that have ended, and of theirs. */
-function endedChildren(): number {
+/** Returns the CPU seconds of this process's reaped descendants. */
+function reapedChildrenCpuSeconds(): number {
   const stat = Deno.readTextFileSync("/proc/self/stat");
   return (Number(procStatField(stat, 16)) + Number(procStatField(stat, 17))) / 100;
 }

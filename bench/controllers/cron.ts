@@ -1,6 +1,8 @@
 import { CronWorld } from "../../controllers/core/cron_testing.ts";
 
-/** The decisions about a CronJob of every minute, on a clock that moves as they ask. No API is involved. @returns real ms */
+/**
+ * Runs the decision logic for an every-minute CronJob on a virtual clock, without an API. Returns the real ms taken.
+ */
 export function cronMinutes(minutes: number): number {
   const began = performance.now();
   const world = new CronWorld({ successfulJobsHistoryLimit: 3 });

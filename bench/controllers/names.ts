@@ -1,2 +1,2 @@
-/** Apart from the steps, so that `--help` loads none of them. */
+/** The step names are in their own module so that `--help` does not load the steps. */
 export const controllerSteps = ["cron", "failover", "scale", "deployments", "namespace", "idle"] as const;

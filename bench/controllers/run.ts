@@ -21,7 +21,7 @@ export interface Figure {
   readonly step: string;
   readonly input: string;
   readonly unit: string;
-  /** One a run, in their order. */
+  /** One value per run, in run order. */
   readonly values: number[];
   /**
    * The CPU time of all the cluster's processes, including preparation. Other load on the machine changes this figure

@@ -1,4 +1,4 @@
-/** One run of each measurement, in a namespace of its own. What is timed: METHOD.md. */
+/** Each step runs one measurement in its own namespace. METHOD.md describes what is timed. */
 import { inParallel } from "../workers.ts";
 import { pollUntil } from "../../platform/async/mod.ts";
 import type { Deployment, Lease } from "../../api/gen/types.ts";
@@ -12,7 +12,7 @@ import { cronMinutes } from "./cron.ts";
 import { controllerSteps } from "./names.ts";
 
 const writers = 32;
-/** For the Events of what went before to be written, and for the one full collection that V8 makes when work ends. */
+/** The wait for earlier Events to be written and for the full garbage collection that V8 runs when work ends. */
 const settleMs = 30_000;
 const idleMs = 10_000;
 
@@ -25,7 +25,7 @@ export interface Ground {
 
 export interface Step {
   readonly unit: string;
-  /** How many of `of` at full size. */
+  /** The input size at full scale, in units of `of`. */
   readonly count: number;
   readonly of: string;
   measure(ground: Ground, count: number): Promise<number>;
@@ -88,7 +88,7 @@ async function idle(ground: Ground, replicas: number): Promise<number> {
   return 100 * (cpuSeconds(pid) - before) / (idleMs / 1_000);
 }
 
-/** Deletes the namespace, if it is there. @returns when it was gone */
+/** Deletes the namespace if it exists, and returns the time at which it was gone. */
 export async function clear(ground: Ground): Promise<number> {
   const { cluster: { direct }, namespace } = ground;
   const isGone = async () =>
@@ -133,7 +133,7 @@ function write(count: number, one: (name: string) => Promise<unknown>): Promise<
   return inParallel(count, writers, (index) => one(`o${index}`));
 }
 
-/** @returns when it was first seen to hold */
+/** Polls until `holds` is true, and returns the time at which it first was. */
 async function waitFor({ cluster, namespace }: Ground, holds: () => boolean | Promise<boolean>): Promise<number> {
   await pollUntil(cluster.platform, { timeoutMs: 300_000, intervalMs: 20, description: `${namespace} to end` }, holds);
   return performance.now();

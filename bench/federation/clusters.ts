@@ -5,7 +5,7 @@ import type { Platform } from "../../platform/mod.ts";
 /** The federation that is measured. */
 export interface Clusters {
   readonly hub: ClusterSpec;
-  /** Administrators' clients, by the members' names. */
+  /** Admin clients by member name. */
   readonly members: ReadonlyMap<string, RestClient>;
   readonly platform: Platform;
   readonly log: (line: string) => void;

@@ -17,12 +17,12 @@ const waiting = { timeoutMs: 120_000, intervalMs: 100 };
 const requestPeriodMs = 50;
 const requestTimeoutMs = 1_000;
 
-/** Freezes a member under the application of the tutorial, which has two replicas in each, and lets it continue. */
+/** Freezes and then resumes one member while the tutorial's application runs with two replicas per member. */
 export async function measureFailovers({ hub, members, platform, log }: Clusters, rounds: number) {
   const objects = await readManifests([{ path: ownProgram.file("examples/federation.yaml") }]);
   await applyObjects(objects, adminTransport(hub, platform), platform);
   const all = [...members.keys()];
-  /** Waits until each of these members has so many Ready pods. @returns the smallest sum that it has seen */
+  /** Waits until each named member has `each` Ready pods. Returns the lowest total that it observed. */
   async function untilReady(names: readonly string[], each: number): Promise<number> {
     let [fewest, counts] = [Infinity, [0]];
     await pollUntil(platform, { ...waiting, description: () => `${each} pods in each, not ${counts}` }, async () => {
@@ -71,7 +71,7 @@ export async function measureFailovers({ hub, members, platform, log }: Clusters
   return results;
 }
 
-/** The supervisor comes first, or it would restart the others. */
+/** Returns a cluster's pids, supervisor first, because a running supervisor would restart the others. */
 async function processesOf(name: string, platform: Platform): Promise<number[]> {
   const { supervisorPid, components } = await requireRunning(name, platform);
   const { parents, marked } = readProcessTable(name);
@@ -79,7 +79,7 @@ async function processesOf(name: string, platform: Platform): Promise<number[]> 
   return [supervisorPid, ...components.flatMap(({ pid }) => pid ?? []), ...containers];
 }
 
-/** On a connection of its own. */
+/** Returns whether a GET on a new connection responds with "ok". */
 async function succeeds(url: string): Promise<boolean> {
   using client = Deno.createHttpClient({});
   const options = { client, signal: AbortSignal.timeout(requestTimeoutMs) };

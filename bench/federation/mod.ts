@@ -1,4 +1,4 @@
-/** A federation as `federation up` makes it. This process is in a PID namespace of its own, with nothing else in it. */
+/** Measures a federation created by `federation up`. This process must be alone in its own PID namespace. */
 import { adminClient } from "../../cluster/host/access/api_access.ts";
 import { federationDown } from "../../cluster/operations/federation/lifecycle.ts";
 import { defaultHub, memberNames } from "../../cluster/directory/federation_names.ts";
@@ -15,7 +15,7 @@ import { measureFailovers } from "./failover.ts";
 import { measurePropagation } from "./propagation.ts";
 import { type Clusters, secondsSince } from "./clusters.ts";
 
-/** Lets the DNS pods start, and the processes return what they needed only for their start. */
+/** The wait for the DNS pods to start and for the processes to free their start-up memory. */
 const settleMs = 15_000;
 
 export async function benchFederation(
@@ -49,7 +49,7 @@ export async function benchFederation(
   }
 }
 
-/** @returns the seconds that the command took */
+/** Runs `federation up` and returns the seconds that it took. */
 async function up(): Promise<number> {
   const words = ["federation", "up", "--members", "3", "--runtime", "container"];
   const { program, args } = denoRun(ownProgram, [engineFlags], ownProgram.file("cluster/main.ts"), ...words);

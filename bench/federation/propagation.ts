@@ -13,12 +13,12 @@ import { type Clusters, secondsSince } from "./clusters.ts";
 const namespace = "default";
 const labels = { bench: "federation" };
 const [warmUps, samples] = [50, 200];
-/** Between two single objects, so that each finds the hub idle. */
+/** The pause between single objects, so that the hub is idle when each is created. */
 const pauseMs = 100;
 const creationsAtOnce = 32;
 const patienceMs = 1_200_000;
 
-/** The time from the creation of ConfigMaps on the hub to their arrival in watches of the members. */
+/** Measures the time from creating ConfigMaps on the hub until the members' watches report them. */
 export async function measurePropagation({ hub: spec, members, platform, log }: Clusters, sizes: readonly number[]) {
   const hub = adminClient(spec, platform);
   await hub.create<PropagationPolicy>(propagationPolicies, {
@@ -38,7 +38,7 @@ export async function measurePropagation({ hub: spec, members, platform, log }: 
     await informer.synced;
   }
   let created = 0;
-  /** @returns when it began, and when each object arrived in each member */
+  /** Creates `count` objects. Returns the start time and the arrival time of each object in each member. */
   async function send(count: number): Promise<{ startedAt: number; arrivals: number[] }> {
     arrivals = [];
     const startedAt = performance.now();

@@ -2,7 +2,10 @@ import { HttpProxy } from "../../addons/ingress/proxy/proxy.ts";
 import { ingress, planOf } from "../../addons/ingress/testing.ts";
 import { createDenoPlatform, loadTlsStreams } from "../../platform/deno/mod.ts";
 
-/** The add-on's proxy without a cluster. argv: directory of the certificate, ports of backend, HTTP and HTTPS, hosts */
+/**
+ * Runs the ingress proxy without a cluster. Arguments: certificate directory, backend port, HTTP port, HTTPS port,
+ * number of hosts.
+ */
 
 const [directory, backend, http, https, hosts] = Deno.args;
 const tls = await loadTlsStreams();

@@ -12,7 +12,7 @@ export interface IngressOptions {
   readonly hosts: number;
 }
 
-/** Each figure once a round. Latencies are those of a single connection, which waits in no queue. */
+/** Holds one value per round for each figure. Latencies are measured on one connection, to exclude queueing. */
 export interface Row {
   readonly scheme: "http" | "https";
   readonly through: string;
@@ -23,7 +23,7 @@ export interface Row {
   failed: number;
 }
 
-/** wrk against a backend: directly, through nginx and through the ingress add-on's proxy, in turns. */
+/** Runs wrk against a backend directly, through nginx and through the ingress proxy, in alternating order. */
 export async function benchIngress(options: IngressOptions, log: (line: string) => void) {
   for (const program of ["nginx", "wrk"]) {
     if (await findOnPath(program) !== null) continue;
@@ -48,7 +48,7 @@ export async function benchIngress(options: IngressOptions, log: (line: string) 
     for (const [row, { pid, ports }] of round % 2 === 0 ? turns : turns.toReversed()) {
       const url = `${row.scheme}://127.0.0.1:${ports[row.scheme]}/`;
       const load = (connections: number) => wrk(url, { ...options, connections }, interruption.signal);
-      // V8 compiles what it has seen run.
+      // Warm up V8's JIT compiler.
       if (round === 0 && row.through === "ours") await load(options.connections);
       const before = cpuSeconds(pid);
       const full = await load(options.connections);

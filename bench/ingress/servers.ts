@@ -10,7 +10,7 @@ export interface Server {
 
 const startMs = 60_000;
 
-/** A backend, and both proxies before it, each one process on 127.0.0.1. They end with `stack`. */
+/** Starts a backend and both proxies in front of it, each as one process on 127.0.0.1. `stack` stops them. */
 export async function startServers(
   hosts: number,
   stack: AsyncDisposableStack,

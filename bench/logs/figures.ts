@@ -1,4 +1,4 @@
-/** Samples by what they are of, in the order in which each was first measured. */
+/** Collects samples by figure name, in the order in which each figure was first measured. */
 export class Figures {
   readonly #all = new Map<string, { unit: string; samples: number[] }>();
 

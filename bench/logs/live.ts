@@ -18,7 +18,7 @@ const programs = {
   metrics: "POD_NAME=metrics-server-",
 };
 
-/** The add-ons in containers of a cluster. It must run where no other cluster's processes are seen. */
+/** Measures the add-ons in a cluster with real containers. No other cluster's processes may be visible. */
 export async function benchLive(figures: Figures, log: (line: string) => void): Promise<void> {
   await using cluster = await startLiveCluster({
     controlPlanes: 1,
@@ -34,7 +34,7 @@ export async function benchLive(figures: Figures, log: (line: string) => void): 
   const until = <T>(intervalMs: number, check: () => Promise<T | undefined | false>): Promise<T> =>
     pollUntil(realTime, { timeoutMs: 120_000, intervalMs, description: String(check) }, check);
 
-  /** A line that says when it was written, and the wait for it. */
+  /** `mark` builds a command that logs a timestamped line; `marked` waits for that line and returns its time. */
   const mark = (word: string) => `date "+%s%3N ${word}"`;
   const marked = async (word: string, pollMs = 20) =>
     parseInt(

@@ -17,7 +17,7 @@ const [pods, batchLines, dayMs] = [200, 1_000, 86_400_000];
 const newest = (query: string) => ({ query: { query_string: { query } }, size: 100, sort: { "@timestamp": "desc" } });
 const errorsOf = (round: number) => `kubernetes.namespace_name:ns-${round % 20} AND level:error`;
 
-/** Each round asks for something else, so that no cache has the answer. */
+/** Each round uses a different query, so that results are not served from a cache. */
 const searches: Record<string, (round: number) => { request: object; grep?: string }> = {
   "namespace and level": (round) => ({ request: newest(errorsOf(round)), grep: ` ns-${round % 20} ERROR ` }),
   "a rare word": (round) => ({ request: newest(`u${round}x`), grep: `u${round}x` }),
@@ -36,7 +36,7 @@ const searches: Record<string, (round: number) => { request: object; grep?: stri
   }),
 };
 
-/** A day's lines of 200 pods in our store, in a file for grep, and in OpenSearch. All must count the same hits. */
+/** Searches a day's logs of 200 pods in our store, with grep, and in OpenSearch. The hit counts must agree. */
 export async function benchSearch(
   { lines, rounds, against }: SearchOptions,
   figures: Figures,
@@ -45,7 +45,7 @@ export async function benchSearch(
   await using stack = new AsyncDisposableStack();
   const missing = against && openSearchMissing();
   if (missing) throw new CliError(exitCode.usage, missing);
-  // A limit that the lines fill about half.
+  // The lines fill about half of this limit.
   const store = stack.use(await testStore({ maxBytes: Math.max(1024 ** 3, 1_000 * lines) }));
   const server = stack.use(
     Deno.serve(
@@ -102,7 +102,7 @@ export async function benchSearch(
   }
 }
 
-/** As collectors send them. The same for every caller. */
+/** Generates log batches in the collectors' bulk format. Every call yields the same data. */
 function* batches(lines: number): Generator<{ bulk: string; plain: string; count: number }> {
   const random = prng(1);
   const logs = Array.from({ length: pods }, (_, n) => {

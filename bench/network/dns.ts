@@ -12,7 +12,7 @@ const names = Array.from({ length: 200 }, (_, i) => `web-${i}`);
 const host = "127.0.0.1";
 const pacedPerSecond = 2_000;
 
-/** The cluster's server and CoreDNS, which watch the same cluster, under dnsperf by turns. */
+/** Runs dnsperf alternately against Sauropod's DNS server and CoreDNS, which both watch the same cluster. */
 export async function benchDns(
   { runs, seconds }: NetworkInput,
   note: Note,
@@ -22,14 +22,14 @@ export async function benchDns(
   await using ends = new AsyncDisposableStack();
   const { client, platform, spec, tls } = ends.use(await startLiveCluster({ controlPlanes: 1, hollowNodes: 0, log }));
   const file = async (name: string, text: string) => {
-    const path = `${Deno.env.get("SAUROPOD_HOME")}/${name}`; // goes with the cluster
+    const path = `${Deno.env.get("SAUROPOD_HOME")}/${name}`; // Removed together with the cluster.
     await Deno.writeTextFile(path, text);
     return path;
   };
   for (const name of names) {
     await client.create(services, { metadata: { name, namespace: "default" }, spec: { ports: [{ port: 80 }] } });
   }
-  // For `web.default`, a pod's resolver asks for both address families, first with the wrong entry of its search path.
+  // To resolve `web.default`, a pod queries A and AAAA, first with a search domain that does not match.
   const asked = names.flatMap((name) => [`${name}.default.default`, `${name}.default`]);
   const questions = await file(
     "questions",
@@ -51,7 +51,7 @@ export async function benchDns(
 
   const dnsperf = (port: number, ...more: string[]) =>
     output("dnsperf", ["-s", host, "-p", `${port}`, "-d", questions, "-l", `${seconds}`, "-t", "1", ...more]);
-  for (const { port } of servers) await dnsperf(port); // warms up
+  for (const { port } of servers) await dnsperf(port); // Warm-up run.
   for (let run = 0; run < runs; run++) {
     for (const { name, port, pid } of run % 2 === 0 ? servers : servers.toReversed()) {
       const before = cpuSeconds(pid);
@@ -71,7 +71,7 @@ function corefileOf(port: number, access: string): string {
   }\n cache 30\n loadbalance\n}\n`;
 }
 
-/** Half of the names exist: a server that says otherwise is not measured. */
+/** Returns the response count in a dnsperf report. Throws unless half are NXDOMAIN, as half of the names exist. */
 function answersIn(report: string): number {
   const [found = NaN, missing = NaN] =
     /codes: +NOERROR (\d+) \S+ NXDOMAIN (\d+) \S+$/m.exec(report)?.slice(1).map(Number) ?? [];
@@ -79,7 +79,7 @@ function answersIn(report: string): number {
   return found + missing;
 }
 
-/** Handed over at the end: reading it line by line would be work for the process that is measured. */
+/** Returns a program's output. The shell buffers it, so that reading it does not load the measured process. */
 async function output(program: string, args: string[]): Promise<string> {
   const command = new Deno.Command("sh", { args: ["-c", 'printf %s "$("$@")"', "sh", program, ...args] });
   return fromUtf8((await command.output()).stdout);

@@ -48,7 +48,7 @@ export async function benchServices(plane: Plane, slice: number, input: NetworkI
   for (const p of [50, 99]) note(`${plane}: endpoint change, p${p}`, "ms", percentile(changes, p / 100));
 }
 
-/** Each policy lets one pod reach one other. The last one's pods are real. */
+/** Measures NetworkPolicies that each let one pod reach one other. Only the last policy has real pods. */
 export async function benchPolicies(slice: number, { policies, samples }: NetworkInput, note: Note): Promise<void> {
   await using world = await World.make("nft", slice);
   const [server, client] = await Promise.all([world.addPod(1, 2), world.addPod(2, 2)]);
@@ -96,7 +96,7 @@ async function poll(condition: () => Promise<boolean>): Promise<void> {
   while (!await condition()) if (performance.now() > deadline) throw new Error("A change never came into force");
 }
 
-/** Until the endpoint's first byte. */
+/** Measures the time from connecting until the endpoint's first byte arrives. */
 function connectMs(client: Host, hostname: string, port: number): Promise<number> {
   return client.within(() =>
     timed(async () => {

@@ -12,14 +12,14 @@ export interface NetworkResult {
   readonly figures: readonly { readonly what: string; readonly unit: string; readonly runs: number[] }[];
 }
 
-/** METHOD.md says what each figure means. For a network namespace of its own. */
+/** Runs the network benchmarks, which need their own network namespace. METHOD.md explains each figure. */
 export async function benchNetwork(input: NetworkInput, log: (line: string) => void): Promise<NetworkResult> {
   const machine = await describeMachine();
   const figures = new Map<string, NetworkResult["figures"][number]>();
   const note: Note = (what, unit, value) => {
     if (value !== null) figures.getOrInsert(what, { what, unit, runs: [] }).runs.push(value);
   };
-  // First: the server runs in this process, and is not to collect the other steps' garbage.
+  // DNS runs first, because its server is in this process and must not pay for the other steps' garbage.
   if (input.steps.includes("dns")) await benchDns(input, note, log);
   let slice = 64;
   for (let run = 0; run < input.runs; run++) {
@@ -31,7 +31,7 @@ export async function benchNetwork(input: NetworkInput, log: (line: string) => v
   return { benchmark: "network", input, machine, figures: [...figures.values()] };
 }
 
-/** The median of the runs, and their range. */
+/** Formats the median and the range of each figure's runs. */
 export function tableOf({ figures, machine }: NetworkResult): string {
   const rows = figures.map(({ runs, ...figure }) => ({
     ...figure,

@@ -7,5 +7,5 @@ export interface NetworkInput {
   readonly runs: number;
 }
 
-/** Takes one run's value of a figure; null: it had no samples. */
+/** Records one run's value of a figure. A null value means that the run had no samples. */
 export type Note = (what: string, unit: string, value: number | null) => void;

@@ -20,7 +20,7 @@ export interface AccountOptions {
   readonly rate: number;
   readonly seconds: number;
   readonly nodes: number;
-  /** Writes, and pods, before the count begins. */
+  /** The number of writes, and of pods, before counting begins. */
   readonly warmUp: number;
   readonly controlPlanes: number;
   readonly profile: string | undefined;
@@ -29,7 +29,7 @@ export interface AccountOptions {
 
 interface Account {
   readonly step: Step;
-  /** Until the response to a write, or until a watch shows the pod bound. */
+  /** The time until the response to a write, or until a watch shows the pod bound. */
   readonly latencyMs?: Summary;
   readonly processes: Readonly<Record<string, Counts>>;
   readonly total: Counts;
@@ -40,7 +40,7 @@ export interface AccountResult {
   readonly input: Omit<AccountOptions, "log" | "profile" | "only">;
   readonly machine: Machine;
   readonly accounts: readonly Account[];
-  /** With a floor. */
+  /** Set only if a `floor-*` step ran. */
   readonly wakeUp?: WakeUpCost;
 }
 
@@ -97,7 +97,7 @@ async function onCluster(options: AccountOptions): Promise<Account[]> {
   return accounts;
 }
 
-/** The leading scheduler and controller manager are marked. */
+/** Returns pids by component name, with " (leads)" appended for the leading scheduler and controller manager. */
 async function pidsByRole(cluster: LiveCluster): Promise<Map<string, number>> {
   const { items } = await cluster.direct.list<Lease>(leases, { namespace: "kube-system" });
   const leading = items.filter(({ metadata }) => metadata?.name?.startsWith("kube-"));

@@ -1,6 +1,6 @@
 import { cpuSeconds } from "../machine.ts";
 
-/** The system calls that are counted by themselves, as perf names their tracepoints. */
+/** The perf tracepoints behind each system call counter. */
 const tracepoints = {
   systemCalls: ["raw_syscalls:sys_enter"],
   sends: ["write", "writev", "sendto"].map((name) => `syscalls:sys_enter_${name}`),
@@ -21,7 +21,10 @@ export const counterNames = [
   "syncs",
 ] as const;
 
-/** One process's counters. `wakeUps` are the main thread's and `handOvers` the other threads'. Without perf, system calls are absent. */
+/**
+ * One process's counters. `wakeUps` and `handOvers` are the voluntary context switches of the main thread and of the
+ * other threads. System call counts need perf.
+ */
 export type Counts = Partial<Record<typeof counterNames[number], number>>;
 
 interface Sample {
@@ -37,7 +40,7 @@ export async function countDuring(
   units: number,
   work: () => Promise<unknown>,
 ): Promise<Record<string, Counts>> {
-  // perf gives up when a thread ends while it attaches.
+  // Try twice, because perf fails if a thread exits while it attaches.
   const stopPerf = await startPerf([...pids.values()]) ?? await startPerf([...pids.values()]);
   const before = [...pids].map(([name, pid]) => ({ name, pid, first: sample(pid) }));
   const samples = await work().then(
@@ -83,10 +86,10 @@ function sample(pid: number): Sample {
 
 type ThreadCalls = { readonly tid: number; readonly event: string; readonly count: number }[];
 
-/** @returns what ends the count; null without perf, or without the right to trace */
+/** Starts perf and returns a function that stops it, or null if perf is missing or may not trace. */
 async function startPerf(pids: readonly number[]): Promise<(() => Promise<ThreadCalls>) | null> {
   const events = Object.values(tracepoints).flat().join();
-  // perf counts for as long as `cat` runs, and cat's echo says that the count has begun.
+  // perf counts while `cat` runs, and cat's echo signals that counting has begun.
   const args = ["stat", "-x", ";", "--per-thread", "-e", events, "-p", pids.join(), "--", "cat"];
   let perf: Deno.ChildProcess;
   try {

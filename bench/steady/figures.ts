@@ -1,4 +1,4 @@
-/** CPU milliseconds a pod by kind of component, from two readings in seconds by component. */
+/** Returns CPU milliseconds per pod by component kind, from two readings of CPU seconds by component. */
 export function cpuPerPod(
   before: ReadonlyMap<string, number>,
   after: ReadonlyMap<string, number>,

@@ -4,7 +4,7 @@ import { openLoop } from "./pod_load.ts";
 const messageBytes = 1_024;
 const warmUpMessages = 200;
 
-/** The counts of bare processes that send and sync as often as a write, or a pod, must: floor_process.ts. */
+/** Measures a lower bound: minimal processes (floor_process.ts) doing only the sends and syncs of a write or pod. */
 export async function countFloor(
   unit: "write" | "pod",
   { controlPlanes, rate, seconds }: { readonly controlPlanes: number; readonly rate: number; readonly seconds: number },

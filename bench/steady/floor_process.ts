@@ -1,14 +1,14 @@
 /**
- * One process of the floor: it passes messages of a fixed size along the path of a write, syncs them where a member
- * would, and does nothing else. It imports nothing. Arguments: the directory of the sockets, its own name, and the names
- * that it dials. It ends with its standard input.
+ * One process of the lower-bound benchmark. It forwards fixed-size messages along the path of a write, syncs them where
+ * a store member would, and imports nothing. Arguments: the socket directory, its own name, and the names to connect
+ * to. It exits when stdin closes.
  */
 const [directory, name = "", ...dialled] = Deno.args;
 const messageBytes = 1_024;
-/** A message's first byte. `announce` comes from the scheduler; `create` is answered to it as well as to the client. */
+/** A message's first byte. The scheduler sends `announce`; the response to `create` goes to it and to the client. */
 const kind = { write: 0, create: 1, announce: 2, bind: 3 };
 const log = name.startsWith("store") ? Deno.openSync(`${directory}/${name}.log`, { create: true, write: true }) : null;
-// A sync of a file that grows would write the file system's journal too.
+// Preallocate the log, because syncing a growing file also writes the file system's journal.
 log?.writeSync(new Uint8Array(1_024 * messageBytes));
 log?.syncSync();
 let written = 0;
@@ -39,7 +39,7 @@ let answered = 0;
 let scheduler: Deno.Conn | undefined;
 let client: Deno.Conn | undefined;
 
-/** The first follower's answer makes a majority of three. */
+/** Handles only the first response to each message: one follower and the leader are a majority of three. */
 function onAnswer(message: Uint8Array, index: number): void {
   if (name === "scheduler") return send(next[0], message.fill(kind.bind, 0, 1));
   if (index < answered) return;

@@ -7,14 +7,14 @@ import type { LiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
 import type { Target } from "./pod_load.ts";
 
-/** One etcd, kube-apiserver and kube-scheduler, reached by the same client as ours. */
+/** Starts one etcd, kube-apiserver and kube-scheduler, accessed with the same client as Sauropod. */
 export async function startKubernetes(): Promise<Target & Pick<LiveCluster, "cpu"> & AsyncDisposable> {
   await using stack = new AsyncDisposableStack();
   const upstream = stack.use(
     await startUpstream({ apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"] }),
   );
   await upstream.startScheduler();
-  // There is no controller manager to make it.
+  // There is no controller manager to create the default service account.
   await upstream.client.create(serviceAccounts, { metadata: { name: "default", namespace: "default" } });
   const platform = toolPlatform();
   const options = readKubeconfig(await Deno.readTextFile(upstream.kubeconfig));

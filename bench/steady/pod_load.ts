@@ -11,7 +11,7 @@ export type Target = Pick<LiveCluster, "transports" | "direct" | "platform">;
 
 export interface Load {
   readonly pods: number;
-  /** Pods a second in an open loop; null: a closed loop of `concurrency` creations under way. */
+  /** Pods per second in an open loop, or null for a closed loop with `concurrency` creations in flight. */
   readonly rate: number | null;
   readonly concurrency: number;
 }
@@ -20,7 +20,7 @@ export interface Load {
 export const podsPerNode = 40;
 const timeoutMs = 300_000;
 
-/** @throws CliError */
+/** @throws CliError if the pods do not fit on the nodes */
 export function requireRoom(pods: number, nodes: number): void {
   if (pods <= nodes * podsPerNode) return;
   throw new CliError(exitCode.usage, `${pods} pods do not fit on ${nodes} nodes: each holds ${podsPerNode}`);
@@ -52,16 +52,16 @@ export async function createNodes(cluster: Target, count: number, width: number)
 }
 
 export interface BoundWatch {
-  /** Name of the pod -> performance.now() when the watch showed it with a node. */
+  /** Maps a pod's name to the `performance.now()` at which the watch showed it bound. */
   readonly boundAt: Map<string, number>;
-  /** Resolves when so many pods are bound in all. */
+  /** Resolves when `count` pods are bound in total. */
   reached(count: number): Promise<void>;
   stop(): void;
 }
 
 /**
- * A watch of pods that have a node, on the apiservers themselves and resumed where it broke off, as every component's
- * own: what is measured is the cluster, and a watch that moves on is part of it.
+ * Watches bound pods the way components do: directly on the apiservers, resuming after a disconnect. The time to resume
+ * is part of the measurement.
  */
 export async function watchBound(cluster: Target): Promise<BoundWatch> {
   const boundAt = new Map<string, number>();
@@ -135,14 +135,14 @@ export async function loadPods(
   return { createToBoundMs, createMs, lastBoundAt };
 }
 
-/** Starts each call when it is due, however many are under way; time is counted from then (no coordinated omission). */
+/** Starts each call at its due time regardless of calls in flight, which avoids coordinated omission. */
 export async function openLoop(
   count: number,
   rate: number,
   call: (index: number, dueAt: number) => Promise<void>,
 ): Promise<void> {
   const beganAt = performance.now();
-  const underWay: Promise<unknown>[] = [];
+  const inFlight: Promise<unknown>[] = [];
   const failures: unknown[] = [];
   for (let i = 0; i < count && failures.length === 0; i++) {
     const dueAt = beganAt + i / rate * 1_000;
@@ -150,8 +150,8 @@ export async function openLoop(
     for (let waitMs = dueAt - performance.now(); waitMs > 0; waitMs = dueAt - performance.now()) {
       await new Promise((resolve) => setTimeout(resolve, waitMs));
     }
-    underWay.push(call(i, dueAt).catch((error) => failures.push(error)));
+    inFlight.push(call(i, dueAt).catch((error) => failures.push(error)));
   }
-  await Promise.all(underWay);
+  await Promise.all(inFlight);
   if (failures.length > 0) throw failures[0];
 }

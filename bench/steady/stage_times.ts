@@ -35,7 +35,7 @@ async function collectTimings(cluster: LiveCluster, cursors: Map<string, number>
   }
 }
 
-/** The last binds may be seen by the watch before the scheduler has its answer: waits until `count` are there. */
+/** Collects timings until there are `count`. The watch may see a bind before the scheduler has recorded it. */
 export async function drainTimings(
   cluster: LiveCluster,
   cursors: Map<string, number>,

@@ -9,12 +9,12 @@ import { startKubernetes } from "./kubernetes.ts";
 import { createNodes, loadPods, podsPerNode, requireRoom, type Target, watchBound } from "./pod_load.ts";
 import { drainTimings, emptyLatencies } from "./stage_times.ts";
 
-/** Latency against offered load, ours alone or beside Kubernetes: METHOD.md. */
+/** Options for measuring latency against offered load, optionally next to Kubernetes. See METHOD.md. */
 export interface SweepOptions {
-  /** Pods a second, ascending; `sweep` doubles them until the cluster is saturated or its nodes are full. */
+  /** Ascending rates in pods per second. `sweep` doubles the rate until the cluster is saturated or full. */
   readonly rates: readonly number[] | "sweep";
   readonly seconds: number;
-  /** At each rate, instead of as many as `seconds` take. */
+  /** The number of pods at each rate. It overrides `seconds`. */
   readonly pods: number | undefined;
   readonly nodes: number;
   readonly initPods: number;
@@ -24,14 +24,14 @@ export interface SweepOptions {
   readonly log: (line: string) => void;
 }
 
-/** One rate on one cluster. */
+/** The result for one rate on one cluster. */
 export interface Point {
   readonly subject: "Sauropod" | "Kubernetes";
   readonly rate: number;
   readonly podsPerSecond: number;
   readonly isSaturated: boolean;
   readonly createToBoundMs: Summary;
-  /** Kubernetes has `create` alone. */
+  /** Latency by stage. For Kubernetes only `create` is available. */
   readonly stagesMs: Readonly<Record<string, Summary>>;
   readonly cpuMsPerPod: number;
   readonly cpuMsPerPodByKind: Readonly<Record<string, number>>;
@@ -43,12 +43,12 @@ export interface SweepResult {
   readonly machine: Machine;
   /** In the order in which they were measured. */
   readonly points: readonly Point[];
-  /** Rates at which a cluster left a creation unanswered: they have no figures. */
+  /** Rates at which a create request got no response. They have no figures. */
   readonly overloaded: readonly Pick<Point, "subject" | "rate">[];
 }
 
 const sweptRates = Array.from({ length: 10 }, (_, i) => 50 * 2 ** i);
-/** A cluster is saturated when half of the pods wait longer. */
+/** A cluster counts as saturated when the median pod waits longer than this. */
 const saturatedMs = 1_000;
 
 export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
@@ -68,7 +68,7 @@ export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
     await using ours = subject === "Sauropod" ? await startLiveCluster({ controlPlanes, hollowNodes: 0, log }) : null;
     await using theirs = ours === null ? await startKubernetes() : null;
     const cluster = ours ?? theirs;
-    for await (const point of cluster === null ? [] : climb(subject, cluster, ours, options)) {
+    for await (const point of cluster === null ? [] : measureRates(subject, cluster, ours, options)) {
       if ("createToBoundMs" in point) points.push(point);
       else overloaded.push(point);
       const outcome = "createToBoundMs" in point ? `p50 ${point.createToBoundMs.p50} ms` : "overloaded";
@@ -82,8 +82,11 @@ function podsAt(rate: number, { pods, seconds }: SweepOptions): number {
   return pods ?? Math.ceil(rate * seconds);
 }
 
-/** @param ours the same cluster, where its schedulers can be asked for their stages */
-async function* climb(
+/**
+ * Measures each rate in turn.
+ * @param ours `cluster` again if it is Sauropod, whose schedulers report stage timings; otherwise null
+ */
+async function* measureRates(
   subject: Point["subject"],
   cluster: Target & Pick<LiveCluster, "cpu">,
   ours: LiveCluster | null,

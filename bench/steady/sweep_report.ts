@@ -15,7 +15,7 @@ function mean(runs: readonly Point[], of: Figure): number {
   return runs.reduce((sum, run) => sum + of(run), 0) / runs.length;
 }
 
-/** A row for each rate and cluster: means of its runs, and in brackets the runs. */
+/** Returns one row per rate and cluster, with the mean and, in parentheses, each run's value. */
 function rowsOf({ points, overloaded }: SweepResult): string[][] {
   const rates = [...new Set([...points, ...overloaded].map(({ rate }) => rate))].sort((a, b) => a - b);
   return rates.flatMap((rate) => {

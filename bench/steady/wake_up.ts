@@ -11,8 +11,8 @@ export interface WakeUpCost {
 const warmUpRuns = 20_000;
 
 /**
- * Times the same work in a loop, and once after each sleep. What a machine loses while a process sleeps, such as the CPU's
- * caches and branch history, makes every message of a steady load cost more than one of a burst.
+ * Times the same work in a tight loop and after a sleep. CPU caches and branch history go cold while a process sleeps,
+ * so a message costs more under a steady load than in a burst.
  */
 export async function measureWakeUp(rate: number): Promise<WakeUpCost> {
   const text = JSON.stringify(podOf());

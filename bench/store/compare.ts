@@ -8,7 +8,7 @@ import type { StoreStep } from "../step_names.ts";
 import { runStep, type StepOptions, type StepResult, warmUp } from "./steps.ts";
 import { type Running, type Target } from "./target.ts";
 
-/** The question, the order of the runs, what each row is: bench/METHOD.md. */
+/** bench/METHOD.md describes what is measured, the order of the runs and each row. */
 export interface CompareOptions extends StepOptions {
   readonly against: "etcd" | null;
   readonly steps: readonly StoreStep[];
@@ -25,9 +25,9 @@ export interface CompareResult {
   readonly machine: Machine;
   readonly targets: readonly { readonly name: string; readonly about: string }[];
   readonly options: Pick<CompareOptions, "seconds" | "kills" | "stops" | "seed">;
-  /** In the order in which they ran, raw samples and all. */
+  /** The runs with their raw samples, in execution order. */
   readonly runs: readonly Run[];
-  /** Why there is no etcd in it. */
+  /** The reason why etcd was skipped, if it was. */
   readonly skipped: string | null;
 }
 
@@ -55,7 +55,7 @@ export async function compareStores(options: CompareOptions): Promise<CompareRes
   };
 }
 
-/** A B B A, so that what drifts on the machine meets both. */
+/** Returns the targets and their run order, A B B A, so that drift in machine speed affects both equally. */
 async function targetsOf({ against }: CompareOptions) {
   if (against === null) return { targets: [sauropod], order: [sauropod, sauropod], skipped: null };
   const version = await etcdVersion();
@@ -114,7 +114,7 @@ function record(target: Target, step: StoreStep, result: StepResult): Run {
   return { target: target.name, step, ...result };
 }
 
-/** A member that has just been spawned refuses connections; so a new client each time, until one of them writes. */
+/** Measures the time to the first write. Each attempt uses a new client, as a starting member refuses connections. */
 async function untilFirstWrite(running: Running, began: number): Promise<number> {
   const client = await eventually("a member that listens", async () => {
     const client = await running.open(0);

@@ -4,7 +4,7 @@ import { etcdMembers } from "../../store/etcd/test_etcd.ts";
 import { Http2Client } from "./http2_client.ts";
 import { type Client, memberCount, MemberProcess, type Running, type Target } from "./target.ts";
 
-/** Field numbers of etcd's rpc.proto, as far as a benchmark needs them. */
+/** The gRPC methods of etcd's rpc.proto that the benchmark uses. */
 const paths = {
   put: "/etcdserverpb.KV/Put",
   range: "/etcdserverpb.KV/Range",
@@ -14,10 +14,10 @@ const paths = {
 
 /** Three members of Debian's etcd-server on loopback. */
 export function etcd(name: string, version: string, flags: readonly string[]): Target {
-  const told = flags.length === 0 ? "default flags" : flags.join(" ");
+  const flagsText = flags.length === 0 ? "default flags" : flags.join(" ");
   return {
     name,
-    about: `etcd ${version}, ${told}; loopback TCP, gRPC without TLS by a bare client; fsync on`,
+    about: `etcd ${version}, ${flagsText}; loopback TCP, gRPC without TLS by a bare client; fsync on`,
     start(directory) {
       const members = etcdMembers(memberCount, directory, flags);
       const ports = members.map(({ url }) => Number(new URL(url).port));
@@ -50,7 +50,7 @@ export function etcd(name: string, version: string, flags: readonly string[]): T
   };
 }
 
-/** Goes to member `first` as long as it is there, then to the others in turn. A call that fails is not made again. */
+/** Opens a client that uses member `first` while it is up, then the others in turn. Failed calls are not retried. */
 async function openClient(ports: readonly number[], first: number): Promise<Client> {
   const order = [...ports.slice(first), ...ports.slice(0, first)];
   const links: (Http2Client | null)[] = await Promise.all(
@@ -77,7 +77,7 @@ async function openClient(ports: readonly number[], first: number): Promise<Clie
       return new Promise((resolve) => {
         link().stream(paths.watch, bytesField(1, bytesField(1, key)), (message) => {
           for (const { number } of fieldsOf(message)) {
-            if (number === 3) resolve(); // created
+            if (number === 3) resolve(); // WatchResponse.created
             if (number === 11) onEvent();
           }
         });
@@ -121,7 +121,7 @@ interface Field {
   readonly bytes: Uint8Array;
 }
 
-/** Top-level fields of a protobuf message; wire types 0 and 2 are all that these messages hold. */
+/** Parses the top-level fields of a protobuf message. These messages use only wire types 0 and 2. */
 function fieldsOf(message: Uint8Array): Field[] {
   const fields: Field[] = [];
   let at = 0;

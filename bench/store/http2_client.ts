@@ -1,9 +1,9 @@
 import { concatBytes, utf8 } from "../../base/bytes.ts";
 
 /**
- * As much HTTP/2 (RFC 9113) as a benchmark's gRPC client needs: requests without HPACK state, answers whose headers are
- * skipped unread. It costs less than any real gRPC client, which is in the other side's favour: about 25 us of CPU a call.
- * An answer that ends without data is an error; why is in headers that this client does not read.
+ * A minimal HTTP/2 (RFC 9113) client for gRPC benchmarks. It keeps no HPACK state and skips response headers. At about
+ * 25 us of CPU per call it is cheaper than any real gRPC client, which favours etcd. A response without data is an
+ * error whose reason, being in the headers, is unknown.
  */
 const frame = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, windowUpdate: 8 } as const;
 const endStream = 0x1;
@@ -14,11 +14,11 @@ const maxWindow = 0x7fff_ffff;
 const initialWindow = 65_535;
 /** Peers' SETTINGS_MAX_FRAME_SIZE is at least this; no request here is larger. */
 const maxFrameBytes = 16_384;
-/** Received bytes after which the peer gets its window back. */
+/** The number of received bytes after which a WINDOW_UPDATE is sent. */
 const windowReturnBytes = 1 << 24;
 
 interface Stream {
-  /** One gRPC message's bytes. */
+  /** Called with the bytes of each gRPC message. */
   readonly onMessage: (message: Uint8Array) => void;
   readonly onEnd: (error: Error | null) => void;
   pending: Uint8Array;
@@ -45,7 +45,7 @@ export class Http2Client {
     const view = new DataView(settings.buffer);
     view.setUint16(0, 0x4); // INITIAL_WINDOW_SIZE
     view.setUint32(2, maxWindow);
-    view.setUint16(6, 0x1); // HEADER_TABLE_SIZE: our decoder, which is none, needs no table
+    view.setUint16(6, 0x1); // HEADER_TABLE_SIZE: headers are never decoded
     view.setUint32(8, 0);
     this.#write(preface);
     this.#writeFrame(frame.settings, 0, 0, settings);
@@ -228,7 +228,7 @@ export class Http2Client {
     try {
       this.#conn.close();
     } catch {
-      // it has closed itself
+      // The connection is already closed.
     }
     for (const stream of [...this.#streams.values()]) stream.onEnd(error);
     this.#streams.clear();

@@ -4,7 +4,7 @@ import { profileDirectory, profileOnSignal } from "../../cluster/entry/_profile.
 import { timersOf } from "../../cluster/model/timers.ts";
 import { addressesIn } from "./ours.ts";
 
-/** The process of one member: `member.ts INDEX DIRECTORY`. What `cluster up` runs, without reports to a supervisor. */
+/** Runs one store member as `cluster up` does, but without a supervisor. Usage: `member.ts INDEX DIRECTORY`. */
 const members = addressesIn(Deno.args[1] ?? "");
 const own = members[Number(Deno.args[0])];
 if (own === undefined) throw new RangeError(`No member ${Deno.args[0]}`);

@@ -9,9 +9,9 @@ import type { StoreStep } from "../step_names.ts";
 import { type Client, type Running } from "./target.ts";
 
 export interface StepOptions {
-  /** The duration of each steady step, without a warm-up of a quarter of it. */
+  /** The duration of each steady step, excluding a warm-up of a quarter of that time. */
   readonly seconds: number;
-  /** SIGKILLs, and SIGSTOPs, in each of the runs. */
+  /** The numbers of SIGKILLs and of SIGSTOPs per run. */
   readonly kills: number;
   readonly stops: number;
   readonly seed: number;
@@ -74,7 +74,7 @@ export async function runStep(step: Exclude<StoreStep, "start">, running: Runnin
   }
 }
 
-/** The same number of puts for everyone, so that compilers and caches have seen the path before anything counts. */
+/** Warms up compilers and caches with the same number of puts for every target. */
 export async function warmUp(running: Running, options: StepOptions): Promise<void> {
   const load = loadOf(options.seed + 2);
   const client = await running.open(await running.leader());
@@ -114,7 +114,7 @@ async function steady(
   return {
     samplesMs,
     figures: {
-      // Nobody was killed: each is a false alarm.
+      // No member was killed, so every election here is spurious.
       ...(term === undefined || termBefore === undefined ? {} : { elections: term - termBefore }),
       perSecond: samplesMs.length / elapsed,
       cpuUsPerCall: cpu / samplesMs.length * 1e6,
@@ -126,7 +126,7 @@ function cpuOf(running: Running): number {
   return running.pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0);
 }
 
-/** From the call of a put until the watch has its event. */
+/** Measures the time from calling a put until the watch receives its event. */
 async function watchStep(running: Running, client: Client, load: Load, seconds: number): Promise<StepResult> {
   const key = utf8("/registry/pods/default/watched");
   let arrived = () => {};
@@ -163,33 +163,32 @@ async function residentMegabytes(pid: number): Promise<number> {
 }
 
 /**
- * The leader is killed, or stopped for as long as it takes, again and again. A put begins every 2 ms whatever is unanswered, through a
- * client that sat on another member; a sample runs from the signal to the first acknowledgement of a put that began
- * after it.
+ * Repeatedly kills the leader, or stops it until writes resume. A client on another member starts a put every 2 ms.
+ * Each sample is the time from the signal to the first acknowledgement of a put that began after it.
  */
 async function gapsStep(running: Running, step: "kill" | "stop", options: StepOptions): Promise<StepResult> {
   const load = loadOf(options.seed + 1);
   const { clock, timers } = platform;
   let leader = 0;
   let client: Client | null = null;
-  let struckAt = Infinity;
+  let faultAt = Infinity;
   let writable = Promise.withResolvers<void>();
-  const sit = async () => {
+  const connectToFollower = async () => {
     const before = client;
     leader = await running.leader();
     client = await running.open((leader + 1) % running.pids.length);
     before?.close();
   };
-  await sit();
+  await connectToFollower();
   const struck = {
     clients: [{
       async perform(): Promise<OperationResult> {
-        // The store rests until it is struck.
-        if (struckAt === Infinity) return { kind: "untried", error: "" };
+        // Send no writes before the fault.
+        if (faultAt === Infinity) return { kind: "untried", error: "" };
         const began = clock.monotonic();
         try {
           await client?.put(load.key(), load.value);
-          if (began >= struckAt) writable.resolve();
+          if (began >= faultAt) writable.resolve();
           return { kind: "done", known: null, version: null };
         } catch (error) {
           return { kind: "unknown", error: String(error) };
@@ -201,20 +200,20 @@ async function gapsStep(running: Running, step: "kill" | "stop", options: StepOp
       Deno.kill(pid, step === "kill" ? "SIGKILL" : "SIGSTOP");
       writable = Promise.withResolvers();
       const at = clock.monotonic();
-      struckAt = at;
+      faultAt = at;
       const timeout = timers.schedule(gapTimeoutMs, () => writable.reject(new Error(`No write in ${gapTimeoutMs} ms`)));
       try {
         await writable.promise;
       } finally {
         timeout.cancel();
-        struckAt = Infinity;
+        faultAt = Infinity;
         if (step === "stop") Deno.kill(pid, "SIGCONT");
       }
       return { target: `member ${leader}`, at, newLeader: null, notes: [] };
     },
     async awaitRecovery() {
       if (step === "kill") await running.restart(leader);
-      await sit();
+      await connectToFollower();
     },
   };
   const { faults, operations } = await strikeUnderLoad(struck, {

@@ -9,13 +9,13 @@ interface Row {
   /** Computes the row's value from the samples of one run, or of all runs together. */
   readonly of: (runs: readonly Run[]) => number | null;
   readonly goal: string;
-  /** More is better. */
+  /** Whether higher values are better. */
   readonly rate?: boolean;
 }
 
 const samples = (share: number) => (runs: readonly Run[]) => percentile(runs.flatMap((run) => run.samplesMs), share);
 
-/** The mean over runs. */
+/** Returns a function that averages the named figure over runs. */
 const figure = (name: string) => (runs: readonly Run[]): number | null =>
   runs.length === 0 ? null : runs.reduce((sum, run) => sum + (run.figures[name] ?? 0), 0) / runs.length;
 
@@ -37,7 +37,7 @@ const rows: readonly Row[] = [
   { what: "memory of the largest member", step: "memory", unit: "MB", of: figure("residentMbMax"), goal: "<= 200" },
 ];
 
-/** A line a row: each target's figure with, in parentheses, the lowest and highest of its runs; how often we win. */
+/** Formats the table: each target's value, the range of its runs in parentheses, and the speed-up over etcd. */
 export function tableOf(result: CompareResult): string {
   const names = result.targets.map(({ name }) => name);
   const lines = [["", ...names, names.length > 1 ? `${names[1]} / ours` : "", "goal"]];

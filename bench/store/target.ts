@@ -1,7 +1,7 @@
 /** A store of three member processes, ours or a peer's, as the store benchmark needs it. */
 export interface Target {
   readonly name: string;
-  /** Said in the report: version, flags, transport, what its client costs. */
+  /** A description for the report: version, flags, transport and client overhead. */
   readonly about: string;
   /** Spawns three new members under `directory`; does not wait for them. */
   start(directory: string): Running;
@@ -9,13 +9,13 @@ export interface Target {
 
 export interface Running {
   readonly pids: readonly number[];
-  /** A client that goes to member `first` with everything that any member may answer. */
+  /** Opens a client that sends member `first` every request that any member can serve. */
   open(first: number): Promise<Client>;
   /** Returns the leading member, and waits until there is one. */
   leader(): Promise<number>;
-  /** The term now: what it rose by was elected in between. Absent where nobody asks. */
+  /** Returns the current Raft term, which is used to count elections. Not every target implements it. */
   term?(): Promise<number>;
-  /** Starts a member that was killed, on what is on its disk; resolves when it follows a leader again. */
+  /** Restarts a killed member from its data directory. Resolves when it follows a leader again. */
   restart(member: number): Promise<void>;
   /** Ends every process. */
   stop(): Promise<void>;
@@ -26,7 +26,7 @@ export interface Client {
   put(key: Uint8Array, value: Uint8Array): Promise<void>;
   /** Linearizable. Rejects when the key is not there. */
   get(key: Uint8Array): Promise<void>;
-  /** Resolves when the watch exists; `onEvent` is called once an event. */
+  /** Resolves when the watch is established. `onEvent` is called once per event. */
   watch(key: Uint8Array, onEvent: () => void): Promise<void>;
   close(): void;
 }
@@ -57,7 +57,7 @@ export class MemberProcess {
       try {
         this.#child.kill(signal);
       } catch {
-        break; // it has ended
+        break; // The process has already exited.
       }
     }
     await this.#child.status;

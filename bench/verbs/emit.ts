@@ -25,7 +25,7 @@ export const profileFlag = {
 
 export const log = progress;
 
-/** Prints `result`, as JSON or by `text`, and writes the report where one is wanted. */
+/** Prints `result` as JSON or with `text`, and writes the report files if `--out` is set. */
 export async function emit(
   flags: { readonly output: "text" | "json"; readonly out: string | undefined },
   result: { readonly benchmark: string },
@@ -48,7 +48,7 @@ export function count(low: number, high: number): (text: string) => number {
   return (text) => numberBetween(text, low, high);
 }
 
-/** `a,b` -> the known ones. */
+/** Returns a parser for a comma-separated subset of `names`. */
 export function someOf<N extends string>(names: readonly N[]): (text: string) => readonly N[] {
   return (text) =>
     nameList(text).map((name) => {

@@ -5,7 +5,7 @@ import { readUserFile } from "../../cluster/system/user_file.ts";
 import { escapeHtml } from "../../experiments/report_plots.ts";
 import { type Curve, htmlTable, page, plot } from "../report.ts";
 
-/** One workload on one scheduler, once. */
+/** The result of one run of a workload on a scheduler. */
 export interface Measured {
   readonly name: string;
   /** The name of the scheduler that was measured. */
@@ -17,7 +17,7 @@ export interface Measured {
 
 const head = ["WORKLOAD", "SCHEDULER", "PODS/S", "RUNS", "OF THE FIRST", "P50 MS", "P99 MS"];
 
-/** A row for each scheduler of each workload: means of its runs. */
+/** Returns one row per workload and scheduler, with the means of its runs. */
 function rowsOf(all: readonly Measured[]): string[][] {
   const mean = (runs: readonly Measured[], of: (run: Measured) => number) =>
     runs.reduce((sum, run) => sum + of(run), 0) / runs.length;
@@ -47,7 +47,7 @@ export function comparisonPage(all: readonly Measured[]): string {
   return page("scheduling", htmlTable(head, rowsOf(all)) + plots.join("\n"));
 }
 
-/** The runs that `--out DIRECTORY` has kept, named after it. */
+/** Reads the runs that `--out DIRECTORY` saved, and prefixes their subjects with the directory's name. */
 export async function readRuns(directory: string): Promise<Measured[]> {
   const file = `${directory}/workloads.json`;
   const unusable = (): never => {

@@ -2,10 +2,10 @@ import type { Node, Pod } from "../../api/gen/types.ts";
 import { podRequests } from "../../api/pods.ts";
 import { milliValue, parseMilli } from "../../api/quantity.ts";
 
-/** Judges a scheduler by the order in which a watch shows pods: no node is over its capacity at any revision, no pod moves. */
+/** Checks a scheduler's placements in watch order: no node ever exceeds its capacity, and no pod changes nodes. */
 export class Ledger {
   readonly violations: string[] = [];
-  /** Thousandths, by node and resource. */
+  /** Free capacity in milli-units, by node and resource. */
   readonly #free = new Map<string, Map<string, number>>();
   readonly #placed = new Map<string, Readonly<Pod>>();
 
@@ -14,7 +14,7 @@ export class Ledger {
     this.#free.set(metadata?.name ?? "", new Map(amounts.map(([name, text]) => [name, parseMilli(text)])));
   }
 
-  /** Each version of a pod that has a node. */
+  /** Records an update of a bound pod. */
   bound(pod: Readonly<Pod>): void {
     const { uid = "", name } = pod.metadata ?? {};
     const before = this.#placed.get(uid);
@@ -34,7 +34,7 @@ export class Ledger {
 
   #book(pod: Readonly<Pod>, sign: 1 | -1): void {
     const free = this.#free.get(pod.spec?.nodeName ?? "");
-    if (free === undefined) return; // The cluster had that node before.
+    if (free === undefined) return; // The node existed before this run.
     const amounts = [...podRequests(pod)].map(([name, quantity]) => [name, milliValue(quantity)] as const);
     for (const [name, amount] of [...amounts, ["pods", 1_000] as const]) {
       const left = (free.get(name) ?? 0) + sign * amount;

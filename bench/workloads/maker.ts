@@ -13,7 +13,7 @@ import {
 import { isAlreadyExists, isNotFound, type RestClient } from "../../client/mod.ts";
 import { inParallel } from "../workers.ts";
 
-/** Makes a run's objects from templates. All carry its label: in somebody else's cluster it takes away these and no others. */
+/** Creates a run's objects from templates and labels them, so that cleanup in an external cluster removes only them. */
 export class Maker {
   readonly selector: string;
   readonly #client: RestClient;
@@ -26,7 +26,7 @@ export class Maker {
     this.selector = `sauropod.dev/bench=${this.#id}`;
   }
 
-  /** With a name and the label; not sent yet. */
+  /** Returns a copy of the template with a name and the run's label, without creating it. */
   named<T extends KubeObject>(
     template: T,
     more: { readonly namespace?: string; readonly labels?: Labels | undefined } = {},
@@ -37,13 +37,15 @@ export class Maker {
     return { ...template, metadata: { ...template.metadata, ...more, name, labels: all } };
   }
 
-  /** Unless it is there; with its account, for a bare apiserver has nobody to make one. */
+  /** Creates the namespace if needed, and its default service account, which a bare apiserver does not create. */
   async namespace(name: string, labels?: Labels): Promise<void> {
     await this.#once(namespaces, this.named({ metadata: { name } }, { labels }));
     await this.#once(serviceAccounts, { metadata: { name: "default", namespace: name } });
   }
 
-  /** scheduler_perf runs without admission, which takes a priority from a class alone. */
+  /**
+   * Gives a pod with `spec.priority` a matching PriorityClass. Admission requires one; scheduler_perf skips admission.
+   */
   async admissible(pod: Pod): Promise<Pod> {
     if (!pod.spec?.priority || pod.spec.priorityClassName) return pod;
     const name = `${this.#id}-priority${pod.spec.priority}`;
@@ -51,7 +53,7 @@ export class Maker {
     return { ...pod, spec: { ...pod.spec, priorityClassName: name } };
   }
 
-  /** Without the taint that admission gives a new one: there is no kubelet to prove it wrong. */
+  /** Creates a node and removes the not-ready taint that admission adds, because no kubelet will clear it. */
   async node(node: Node): Promise<void> {
     const { metadata: { name = "" } = {}, spec } = await this.#client.create(nodes, node);
     const taints = node.spec?.taints ?? [];
@@ -66,7 +68,7 @@ export class Maker {
     });
   }
 
-  /** @returns how many were still there: namespaces take their time */
+  /** Deletes the run's objects and returns how many still existed. Namespaces take a while to disappear. */
   async removeAll(width: number): Promise<number> {
     let found = 0;
     for (const info of [pods, services, nodes, priorityClasses, namespaces]) {

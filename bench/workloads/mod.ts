@@ -18,14 +18,14 @@ import { Run, type WorkloadMeasurement } from "./run.ts";
 import { suiteOf } from "./suite.ts";
 import type { Workload } from "./workload.ts";
 
-/** Workloads of scheduler_perf's sort, on our scheduler or anybody's: METHOD.md. */
+/** Options for running scheduler_perf-style workloads on Sauropod's scheduler or any other. See METHOD.md. */
 export interface WorkloadOptions {
-  /** A file of scheduler_perf's; undefined: our suite, at so many nodes. */
+  /** A scheduler_perf config file. If undefined, the built-in suite runs on `nodes` nodes. */
   readonly workload: string | undefined;
   readonly nodes: number;
-  /** Names, or their parts between slashes. */
+  /** Selects workloads by full name or by a slash-separated part of it. */
   readonly only: readonly string[] | undefined;
-  /** Undefined: a new cluster of ours for each workload. */
+  /** The cluster to use. If undefined, each workload gets a new Sauropod cluster. */
   readonly kubeconfig: string | undefined;
   readonly against: "kubernetes" | undefined;
   /** Directories of earlier runs. */
@@ -36,8 +36,8 @@ export interface WorkloadOptions {
   readonly log: (line: string) => void;
 }
 
-/** Looks at what is left in somebody else's cluster, a second apart. */
-const cleanUpLooks = 30;
+/** The maximum number of cleanup passes in an external cluster, one second apart. */
+const cleanUpPassesMax = 30;
 
 export async function benchWorkloads(options: WorkloadOptions) {
   const { only, kubeconfig, failover, concurrency, controlPlanes, log } = options;
@@ -120,7 +120,7 @@ async function onOwnCluster(
   return await new Run({ client, maker: new Maker(client), platform, concurrency, halfway }).perform(workload);
 }
 
-/** One apiserver and one scheduler, with as many members of etcd as we have control planes. */
+/** Runs a workload on one kube-apiserver and one kube-scheduler, with `controlPlanes` etcd members. */
 async function onKubernetes(
   workload: Workload,
   { controlPlanes, concurrency }: WorkloadOptions,
@@ -162,7 +162,7 @@ async function onAnyCluster(
   try {
     return await new Run({ client, maker, platform, concurrency }).perform(workload);
   } finally {
-    for (let look = 0; look < cleanUpLooks && await maker.removeAll(concurrency) > 0; look++) {
+    for (let pass = 0; pass < cleanUpPassesMax && await maker.removeAll(concurrency) > 0; pass++) {
       await platform.timers.sleep(1_000);
     }
   }

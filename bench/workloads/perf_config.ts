@@ -9,7 +9,7 @@ import { readUserFile } from "../../cluster/system/user_file.ts";
 import { defaultNode, type Operation, podOf, type Workload } from "./workload.ts";
 
 /** These fields are not supported, and ignoring one would measure another workload. */
-const notDone = [
+const unsupportedFields = [
   "schedulerConfigPath",
   "steadyState",
   "persistentVolumeTemplatePath",
@@ -22,14 +22,14 @@ const notDone = [
 interface Context {
   readonly params: Json;
   readonly defaultPod: string;
-  /** For pods that name none: each operation has its own. */
+  /** The default namespace for pods. Each operation has its own. */
   readonly namespace: string;
   readonly template: (path: string) => Promise<KubeObject>;
 }
 
 /**
- * The workloads of a `performance-config.yaml` of Kubernetes's scheduler_perf, named `TestCase/workload`.
- * @throws CliError for one of the wanted that cannot be run as it is meant
+ * Reads the workloads of a scheduler_perf `performance-config.yaml`, named `TestCase/workload`.
+ * @throws CliError if a selected workload cannot be run faithfully
  */
 export async function readPerfConfig(file: string, isWanted: (name: string) => boolean): Promise<Workload[]> {
   const workloads: Workload[] = [];
@@ -44,7 +44,7 @@ export async function readPerfConfig(file: string, isWanted: (name: string) => b
       for (const { name: own, params, threshold } of items(testCase.workloads).map(record)) {
         name = `${text(testCase.name)}/${text(own)}`;
         if (!isWanted(name)) continue;
-        refuseWhatIsNotDone(testCase);
+        rejectUnsupportedFields(testCase);
         const context = { params: record(params), defaultPod: text(testCase.defaultPodTemplatePath), template };
         const operations = await Promise.all(
           items(testCase.workloadTemplate).map((step, i) =>
@@ -68,13 +68,13 @@ export async function readPerfConfig(file: string, isWanted: (name: string) => b
   return workloads;
 }
 
-function refuseWhatIsNotDone(fields: Json): void {
-  const found = notDone.find((name) => fields[name]);
+function rejectUnsupportedFields(fields: Json): void {
+  const found = unsupportedFields.find((name) => fields[name]);
   if (found !== undefined) throw new Error(`${found} is not supported`);
 }
 
 async function operationsOf(step: Json, context: Context): Promise<Operation[]> {
-  refuseWhatIsNotDone(step);
+  rejectUnsupportedFields(step);
   const { params, template } = context;
   const given = (field: string) =>
     step[`${field}Param`] === undefined ? step[field] : params[text(step[`${field}Param`]).slice(1)];

@@ -25,25 +25,25 @@ export interface WorkloadMeasurement {
   readonly measured: number;
   readonly elapsedMs: number;
   readonly createToBound: Latency;
-  /** Between two measured pods that got their nodes. */
+  /** The longest time between two bindings of measured pods. */
   readonly longestPauseMs: number;
   readonly violations: readonly string[];
 }
 
-/** Without a pod that gets its node. */
+/** A run counts as stalled when no pod is bound for this long. */
 const stalledMs = 60_000;
 const pollMs = 10;
 
 type Step<Code> = Operation & { opcode: Code };
 
-/** One workload on one subject, once. */
+/** One run of a workload on a subject. */
 export class Run {
   readonly #subject: Subject;
   readonly #ledger = new Ledger();
   readonly #createToBound = new Latency();
   /** Pods without a node, by name. */
   readonly #waiting = new Map<string, { readonly since: number; readonly step: Step<"createPods"> }>();
-  readonly #beside: Promise<void>[] = [];
+  readonly #backgroundTasks: Promise<void>[] = [];
   readonly #ended = new AbortController();
   #collecting: { readonly since: number; readonly counts: (step: Step<"createPods">) => boolean } | null = null;
   #measured = 0;
@@ -75,7 +75,7 @@ export class Run {
     } finally {
       this.#stopCollecting();
       this.#ended.abort();
-      await Promise.all(this.#beside);
+      await Promise.all(this.#backgroundTasks);
       informer.stop();
     }
     return {
@@ -104,9 +104,9 @@ export class Run {
       case "createPods":
         return await this.#createPods(step);
       case "churn":
-        return this.#goOnBeside(this.#churn(step));
+        return this.#runInBackground(this.#churn(step));
       case "deletePods":
-        return step.skipWaitToCompletion ? this.#goOnBeside(this.#deletePods(step)) : await this.#deletePods(step);
+        return step.skipWaitToCompletion ? this.#runInBackground(this.#deletePods(step)) : await this.#deletePods(step);
       case "barrier":
         return await this.#allBound(among(step.namespaces));
       case "sleep":
@@ -209,8 +209,8 @@ export class Run {
   }
 
   /** Lets work continue in the background. If it fails, the run fails. */
-  #goOnBeside(work: Promise<void>): void {
-    this.#beside.push(work.catch((error) => this.#ended.abort(error)));
+  #runInBackground(work: Promise<void>): void {
+    this.#backgroundTasks.push(work.catch((error) => this.#ended.abort(error)));
   }
 
   #sleep(ms: number): Promise<void> {

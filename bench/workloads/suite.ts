@@ -9,8 +9,8 @@ function pod(sort: string, spec: Partial<PodSpec>, cpu?: string): Pod {
   return { ...plain, metadata: { labels: { sort } }, spec: { ...plain.spec, ...spec } };
 }
 
-/** A pod with one term about its like. */
-function sociable(kind: "podAffinity" | "podAntiAffinity", how: "must" | "rather", where: PodAffinityTerm): Pod {
+/** Returns a pod with one affinity or anti-affinity term that selects pods of its own kind. */
+function podWithAffinity(kind: "podAffinity" | "podAntiAffinity", how: "must" | "rather", where: PodAffinityTerm): Pod {
   const sort = `${how}-${kind}`;
   const term = { ...where, labelSelector: { matchLabels: { sort } } };
   const rules = how === "must"
@@ -26,7 +26,9 @@ function spread(whenUnsatisfiable: string): Pod {
   });
 }
 
-/** Workloads named and shaped after scheduler_perf's; thresholds are its own, for 5,000 nodes. Counts of pods go by the nodes'. */
+/**
+ * Returns workloads modelled on scheduler_perf's, with its thresholds for 5,000 nodes. Pod counts scale with `nodes`.
+ */
 export function suiteOf(nodes: number): Workload[] {
   const namespace = "bench-0";
   const before = (share: number, template: Pod, more = {}): Operation => ({
@@ -52,12 +54,12 @@ export function suiteOf(nodes: number): Workload[] {
     ],
   });
   const plain = podOf();
-  const together = sociable("podAffinity", "must", { topologyKey: zone });
-  const apart = sociable("podAntiAffinity", "must", { topologyKey: host });
-  const ratherTogether = sociable("podAffinity", "rather", { topologyKey: host });
-  const ratherApart = sociable("podAntiAffinity", "rather", { topologyKey: host });
+  const together = podWithAffinity("podAffinity", "must", { topologyKey: zone });
+  const apart = podWithAffinity("podAntiAffinity", "must", { topologyKey: host });
+  const ratherTogether = podWithAffinity("podAffinity", "rather", { topologyKey: host });
+  const ratherApart = podWithAffinity("podAntiAffinity", "rather", { topologyKey: host });
   const labels = { team: "bench" };
-  const apartInTeam = sociable("podAntiAffinity", "must", {
+  const apartInTeam = podWithAffinity("podAntiAffinity", "must", {
     topologyKey: host,
     namespaceSelector: { matchLabels: labels },
   });

@@ -5,13 +5,13 @@ import type { KubeObject } from "../../api/meta.ts";
 /** A sequence of scheduler_perf's operations on a cluster, with their parameters and templates filled in. */
 export interface Workload {
   readonly name: string;
-  /** Pods a second below which Kubernetes's own CI fails, on its machines. */
+  /** The rate in pods per second below which Kubernetes's CI fails on its own machines. */
   readonly threshold?: number | undefined;
   readonly operations: readonly Operation[];
 }
 
 export type Operation =
-  /** Nodes take the values of each label in turn. */
+  /** Each label's values are assigned to the nodes round-robin. */
   | {
     readonly opcode: "createNodes";
     readonly count: number;
@@ -32,7 +32,10 @@ export type Operation =
     readonly collectMetrics?: boolean;
     readonly skipWaitToCompletion?: boolean;
   }
-  /** Beside what follows, until the end: `create` makes `number` of each (0: ever more), `recreate` deletes and makes those by turns. */
+  /**
+   * Runs in the background until the workload ends. `create` creates `number` of each template (0 means unlimited);
+   * `recreate` alternately deletes and creates them.
+   */
   | {
     readonly opcode: "churn";
     readonly mode: "create" | "recreate";
@@ -41,7 +44,7 @@ export type Operation =
     readonly intervalMs: number;
     readonly templates: readonly KubeObject[];
   }
-  /** Until all pods of those namespaces have a node; empty: of all. */
+  /** Waits until all pods in these namespaces are bound. An empty list means all namespaces. */
   | { readonly opcode: "barrier"; readonly namespaces: readonly string[] }
   | { readonly opcode: "sleep"; readonly ms: number }
   | {
@@ -56,7 +59,7 @@ export type Operation =
 
 const room = { cpu: "4", memory: "32Gi", pods: "110" };
 
-/** As scheduler_perf's default node, Ready. */
+/** scheduler_perf's default node, with a Ready condition. */
 export const defaultNode: Node = {
   apiVersion: "v1",
   kind: "Node",
@@ -68,7 +71,7 @@ export const defaultNode: Node = {
   },
 };
 
-/** With 100m, as scheduler_perf's default pod. */
+/** Returns a pod that, with the default of 100m CPU, matches scheduler_perf's default pod. */
 export function podOf(cpu = "100m"): Pod & Required<Pick<Pod, "spec">> {
   const amounts = { cpu, memory: "500Mi" };
   const resources = { limits: amounts, requests: amounts };

@@ -10,21 +10,23 @@ export interface ExploreSettings extends RunSettings {
   /** The number of runs with seeded faults. */
   readonly runs: number;
   readonly seed: number;
-  /** Runs at once. */
+  /** The number of concurrent runs. */
   readonly jobs: number;
-  /** Run these faults and nothing else. */
+  /** If set, only these faults are run. */
   readonly replay: readonly Fault[] | null;
-  /** @param isMilestone worth a line of its own */
+  /** @param isMilestone whether the message deserves its own line */
   readonly onProgress: (text: string, isMilestone: boolean) => void;
 }
 
-/** A seed fixes the faults but not the operator's threads, so a failure is tried again. */
+/** A failure is rerun, because the seed determines the faults but not the operator's thread scheduling. */
 const reruns = 5;
 const shrinkTries = 2;
 /** controller-runtime starts its workers up to 100 ms after its caches are filled. */
 const pauseMsMin = 130;
 
-/** Stops at the first failure, and shrinks it. @throws CliError if the scenario cannot be run even without faults */
+/**
+ * Explores faults until the first failure and shrinks it. @throws CliError if the scenario cannot run without faults
+ */
 export async function explore(settings: ExploreSettings, platform: Platform): Promise<Report> {
   const { onProgress, replay, seed } = settings;
   const records: RunRecord[] = [];
@@ -62,7 +64,7 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
     return { records, seed, masked: [...baseline.masked], untried, finding };
   }
 
-  /** Null if the faults do no harm in any of the runs. */
+  /** Reruns the faults to see how often they cause a failure. Returns null if they never did. */
   async function confirm(faults: readonly Fault[], known: RunResult | null): Promise<Finding | null> {
     const all = await mapLimit(Array.from({ length: reruns }), settings.jobs, () => run("rerun", faults, baseline));
     if (known === null && faults.length > 0 && all.every(({ injected }) => injected === 0)) {

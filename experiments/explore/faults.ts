@@ -1,15 +1,15 @@
 import { prng } from "../../base/prng.ts";
 
 /**
- * One thing that goes wrong for the operator. Step 0 is the operator's start; the scenario's steps count from 1, and so do
- * the writes within a step.
+ * One fault injected into the operator. Step 0 is the operator's start. The scenario's steps, and the writes within a
+ * step, count from 1.
  */
 export type Fault =
   /** The write is stored, and the operator is killed before it sees the response. */
   | { readonly kind: "kill"; readonly step: number; readonly write: number }
   /** The write is refused: with 409 if it can conflict, otherwise with 500. */
   | { readonly kind: "conflict"; readonly step: number; readonly write: number }
-  /** The write is stored, and the operator is told that it timed out. */
+  /** The write is stored, but the operator receives a timeout error. */
   | { readonly kind: "lost-response"; readonly step: number; readonly write: number }
   /** The operator does not run while the step is applied. */
   | { readonly kind: "down"; readonly step: number }
@@ -31,7 +31,7 @@ function upTo(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index + 1);
 }
 
-/** One run for each write after which the operator can be killed, and one for each step that it can miss. */
+/** Plans one run that kills the operator after each write, and one in which it is down during each step. */
 export function crashPlans(steps: readonly StepActivity[]): Fault[][] {
   return steps.flatMap(({ writes }, step): Fault[][] => [
     ...upTo(writes).map((write): Fault[] => [{ kind: "kill", step, write }]),
@@ -39,7 +39,7 @@ export function crashPlans(steps: readonly StepActivity[]): Fault[][] {
   ]);
 }
 
-/** Every fault of the API that can hit an operator with this activity. */
+/** Returns every API fault that applies to an operator with this activity. */
 export function apiFaults(steps: readonly StepActivity[]): Fault[] {
   return steps.flatMap(({ writes, notified }, step): Fault[] => [
     ...(["conflict", "lost-response"] as const).flatMap((kind) => upTo(writes).map((write) => ({ kind, step, write }))),
@@ -49,7 +49,7 @@ export function apiFaults(steps: readonly StepActivity[]): Fault[] {
   ]);
 }
 
-/** Deals faults from a shuffled list of all possible ones, so that each is tried once before any is repeated. */
+/** Plans `count` runs by drawing faults without replacement, so that each is tried before any is repeated. */
 export function seededPlans(steps: readonly StepActivity[], seed: number, count: number): Fault[][] {
   const all = apiFaults(steps);
   const crashes = crashPlans(steps).flat();
@@ -71,7 +71,7 @@ export function faultText(fault: Fault): string {
   return `${fault.kind}${detail} in step ${fault.step}`;
 }
 
-/** Null unless `value` is a fault, as a saved failure has them. */
+/** Parses a fault from a saved failure. Returns null if it is invalid. */
 export function readFault({ kind, step, write, resource }: Readonly<Record<string, unknown>>): Fault | null {
   if (typeof step !== "number" || !Number.isInteger(step) || step < 0) return null;
   if (kind === "down") return { kind, step };

@@ -5,37 +5,37 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import type { Platform } from "../../platform/mod.ts";
 import type { Fault, StepActivity } from "./faults.ts";
 
-/** The user of the operator's kubeconfig. Nobody else's requests are touched. */
+/** The user in the operator's kubeconfig. Faults affect only this user's requests. */
 export const operatorUser = "operator";
 
-/** Writes that are no part of the operator's work. */
+/** Matches writes that do not count as the operator's work: Events, Leases and auth reviews. */
 const bookkeeping = /^((events\.k8s\.io)?\/events|coordination\.k8s\.io\/leases|auth(entic|oriz)ation\.k8s\.io\/.*)$/;
-/** A stream's chunks are small, and the pump reads on while they are held back. */
+/** The maximum number of chunks buffered for a delayed watch. Chunks are small. */
 const heldChunksMax = 10_000;
 
 interface Watch {
   readonly resource: string;
   release(): void;
-  /** Ends the stream without what was held back. */
+  /** Ends the stream and discards the delayed events. */
   end(): void;
 }
 
 export interface InjectorDeps extends Pick<Platform, "clock" | "timers"> {
   /** Kills the operator; resolves when it is gone. */
   kill(): Promise<void>;
-  /** The name of the object of this kind that was created last. */
+  /** Returns the name of the most recently created object of this kind. */
   newest(kind: string): string | undefined;
-  /** Adds a line to the run's story. */
+  /** Adds a line to the run's log. */
   record(line: string): void;
 }
 
 /** The apiserver's filter that injects faults into the operator's requests, and observes them. */
 export class FaultInjector {
-  /** When the operator last wrote, opened a watch, or met a fault. */
+  /** When the operator last wrote, opened a watch, or was hit by a fault. */
   lastActivityMs = 0;
-  /** The longest time that passed between two such moments within a step. */
+  /** The longest interval between two activities within a step. */
   longestPauseMs = 0;
-  /** How many faults have met a write or a watch. */
+  /** The number of faults that have affected a write or a watch. */
   injected = 0;
   /** Whether the running instance has sent any request. */
   hasConnected = false;
@@ -44,7 +44,7 @@ export class FaultInjector {
   readonly #deps: InjectorDeps;
   readonly #watches = new Set<Watch>();
   readonly #held = new Set<string>();
-  /** Resources whose next resumed watch is told that its resourceVersion is too old. */
+  /** Resources whose next resumed watch fails with "too old resource version". */
   readonly #expired = new Set<string>();
   #faults: readonly Fault[] = [];
   #writes = 0;
@@ -66,7 +66,7 @@ export class FaultInjector {
     return this.#held.size > 0;
   }
 
-  /** @param faults those of this step */
+  /** @param faults the faults to inject during this step */
   beginStep(faults: readonly Fault[]): void {
     [this.#faults, this.#writes, this.#notified] = [faults, 0, new Set()];
     this.lastActivityMs = this.#deps.clock.monotonic();
@@ -161,7 +161,7 @@ export class FaultInjector {
     const isResumed = !["", "0"].includes(query.get("resourceVersion") ?? "") && !query.has("sendInitialEvents");
     if (this.#expired.delete(resource) && isResumed) {
       const error = expired("too old resource version");
-      // Only client-go asks for protobuf, and it understands the plain status as well.
+      // Only client-go requests protobuf, and it also accepts an HTTP error instead of an ERROR event.
       if (exchange.request.headers.get("accept")?.includes("protobuf")) throw error;
       return new Response(`${JSON.stringify({ type: "ERROR", object: error.status })}\n`, {
         headers: { "content-type": "application/json" },
@@ -189,7 +189,7 @@ export class FaultInjector {
         let next;
         !(next = await reader.read()).done && this.#watches.has(watch) && pending.length < heldChunksMax;
       ) {
-        // The apiserver reuses its buffers.
+        // Copy the chunk, because the apiserver reuses its buffers.
         pending.push(next.value.slice());
         this.#notified.add(resource);
         if (!this.#held.has(resource)) watch.release();

@@ -9,15 +9,15 @@ const outputLengthMax = 4_000;
 
 /** The operator of one run, which may be killed and started again. */
 export class OperatorProcess {
-  /** The end of what it has printed. */
+  /** The tail of the operator's output. */
   output = "";
-  /** Set when it has exited by itself, until the next start. */
+  /** The exit code or signal if the operator exited on its own. It is cleared by the next start. */
   exit: string | null = null;
   readonly #spawn: () => ChildProcess;
   #running: { readonly child: ChildProcess; readonly ended: Promise<unknown> } | null = null;
 
   constructor(command: readonly string[], kubeconfig: string, { processes }: Pick<Platform, "processes">) {
-    // Clients prefer the variables of a pod to KUBECONFIG, and CI may run in one: the operator must not reach that cluster.
+    // Remove in-cluster variables. Clients prefer them to KUBECONFIG, so in CI the operator could reach a real cluster.
     const inherited = Object.entries(Deno.env.toObject()).filter(([name]) =>
       !/^KUBERNETES_(SERVICE|MASTER)/.test(name)
     );

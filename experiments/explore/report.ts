@@ -6,9 +6,9 @@ import type { Difference } from "./state.ts";
 export interface RunRecord {
   readonly phase: "quiet" | "crash" | "seeded" | "shrink" | "rerun";
   readonly faults: readonly Fault[];
-  /** How many of the faults took place. */
+  /** The number of faults that were actually injected. */
   readonly injected: number;
-  /** How often the operator ended by itself. */
+  /** The number of times that the operator exited on its own. */
   readonly crashes: number;
   readonly hasFailed: boolean;
   readonly seconds: number;
@@ -55,7 +55,7 @@ export function differenceText(all: readonly Difference[]): string {
   return [...lines, ...all.length > lines.length ? [`  and ${all.length - lines.length} more`] : []].join("\n");
 }
 
-/** Says what a search has covered, so that one whose faults never took place does not pass for a thorough one. */
+/** Describes a search's coverage, so that a search whose faults never fired does not look thorough. */
 export function coverageText({ records, untried }: Report): string {
   const total = (count: (record: RunRecord) => number) => records.reduce((sum, each) => sum + count(each), 0);
   const crashes = total(({ crashes }) => crashes);
@@ -74,7 +74,7 @@ function verdictOf({ result: { failure } }: Finding): string {
 
 export function findingText(finding: Finding): string {
   const { faults, result: { story, failure, output }, failed, tried } = finding;
-  // A long story keeps its steps and faults, and its first writes.
+  // Truncate a long log by dropping later writes. Steps and faults are always kept.
   const lines = story.filter((line, index) => index < storyLinesMax || !line.startsWith("  write"));
   return [
     ...lines,
@@ -91,7 +91,7 @@ export function findingText(finding: Finding): string {
   ].join("\n");
 }
 
-/** One test case for each run of the search. The finding is the one failure. */
+/** Formats the report as JUnit XML, with one test case per run and the finding as the only failure. */
 export function junitXml({ records, finding }: Report): string {
   // deno-lint-ignore no-control-regex -- XML 1.0 cannot hold these characters, even escaped
   const escape = (text: string) => escapeHtml(text.toWellFormed().replace(/[\x00-\x08\x0b-\x1f\ufffe\uffff]/g, "?"));

@@ -20,25 +20,25 @@ export interface RunSettings {
   readonly command: readonly string[];
   readonly mode: EnvtestMode;
   readonly keys: TestKeys;
-  /** For kubeconfigs. */
+  /** The directory for kubeconfig files. */
   readonly directory: string;
   /** Without faults, a step is over when nothing was written for this long. */
   readonly restMs: number;
   /** With faults, a wrong state is a failure when nothing was written for this long. */
   readonly settleMs: number;
-  /** The limit for the operator's start, and for a step. */
+  /** The timeout for the operator's start and for each step. */
   readonly waitMs: number;
-  /** An operator that exits under a fault is only restarted, and not reported. */
+  /** If true, an operator that exits under a fault is restarted without being reported as a failure. */
   readonly allowCrashes?: boolean;
   readonly signal: AbortSignal;
 }
 
 /** The expected behaviour, taken from the runs without faults. */
 export interface Baseline {
-  /** After each step. */
+  /** The expected state after each step. */
   readonly states: readonly State[];
   readonly masked: ReadonlySet<string>;
-  /** The operator is up when it watches these. */
+  /** The operator counts as started once it watches all of these resources. */
   readonly watched: ReadonlySet<string>;
   /** A step with the right state is over when nothing was written for this long. */
   readonly pauseMs: number;
@@ -53,13 +53,13 @@ export interface Failure {
 export interface RunResult extends Omit<Baseline, "masked"> {
   readonly steps: readonly StepActivity[];
   readonly failure: Failure | null;
-  /** How many of the faults took place. A write with that number may not come. */
+  /** The number of faults actually injected. A fault is skipped if the write that it targets never happens. */
   readonly injected: number;
-  /** How often the operator ended by itself. */
+  /** The number of times that the operator exited on its own. */
   readonly crashes: number;
-  /** A line for each thing that happened. Faults begin with "!". */
+  /** The run's log, with one line per event. Faults begin with "!". */
   readonly story: readonly string[];
-  /** The end of the operator's output, or of its output when it last ended by itself. */
+  /** The tail of the operator's output, as of its last crash if there was one. */
   readonly output: string;
 }
 
@@ -183,7 +183,7 @@ class Run {
     return this.#stopping = this.operator.kill().then(() => this.injector.disconnect());
   }
 
-  /** Starts the operator unless it runs, as a kubelet would. False: it has crashed too often. */
+  /** Starts the operator if it is not running, as a kubelet would. Returns false if it has crashed too often. */
   async #keepRunning(transport: Transport): Promise<boolean> {
     const { operator, injector } = this;
     if (operator.exit !== null) {
@@ -217,7 +217,7 @@ class Run {
     });
   }
 
-  /** False: a write was refused that succeeds without faults. */
+  /** Performs a step. Returns false if a write that succeeds without faults was rejected. */
   async #perform(step: Step, transport: Transport, hasOperator: boolean): Promise<boolean> {
     const { waitMs, signal } = this.#settings;
     const write = async (object: KubeObject, send: typeof applyObject) => {
@@ -255,7 +255,7 @@ class Run {
       const pauseMs = baseline?.pauseMs ?? restMs;
       const isUp = injector.hasConnected && (baseline === null || baseline.watched.isSubsetOf(injector.watched));
       if (injector.isHolding) {
-        // Events stay away until the operator has done all that it does without them.
+        // Withhold the events until the operator has gone idle without them.
         if (injector.hasConnected && idleMs >= pauseMs || now - startedMs >= settleMs) injector.releaseWatches();
       } else if (isUp && idleMs >= pauseMs && compare().length === 0) return null;
       else if (isUp && baseline !== null && idleMs >= Math.max(settleMs, pauseMs)) {

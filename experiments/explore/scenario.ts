@@ -8,7 +8,7 @@ import { objectsOfText } from "../../cluster/operations/lifecycle/manifest_text.
 import { readUserFile } from "../../cluster/system/user_file.ts";
 import type { Ignored } from "./state.ts";
 
-/** Deletions come first. */
+/** One step of a scenario. Its deletions run before its applies. */
 export interface Step {
   readonly delete: readonly KubeObject[];
   readonly apply: readonly KubeObject[];

@@ -1,9 +1,9 @@
 import { dig, isRecord, type Json, text } from "../../api/json_value.ts";
 
-/** Objects by `Kind namespace/name`, each as its fields' JSON by path. Whatever differs between equal runs is left out. */
+/** Maps `Kind namespace/name` to the object's JSON values by field path. Nondeterministic values are omitted. */
 export type State = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
-/** Leaves out a kind, a field and all below it, or a field of a kind. */
+/** Excludes from comparison a kind, a field with its children, or a field of one kind. */
 export interface Ignored {
   readonly kind?: string | undefined;
   readonly field?: string | undefined;
@@ -31,11 +31,14 @@ const alwaysIgnored: readonly Ignored[] = [
   })),
 ];
 
-/** Operators copy resourceVersions into annotations and statuses. From this revision on, they can be recognised there. */
+/**
+ * The test server's first revision. It is distinctive, so that resourceVersions that operators copy into annotations
+ * and statuses can be recognised.
+ */
 export const firstRevision = 731_000_000;
 
 /** UIDs, resourceVersions, times, and the addresses that the test server gives to Services and pods. */
-const arbitrary: readonly (readonly [RegExp, string])[] = [
+const nondeterministicValues: readonly (readonly [RegExp, string])[] = [
   [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, "<uid>"],
   [/\b7310\d{5}\b/g, "<resourceVersion>"],
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/g, "<time>"],
@@ -54,7 +57,7 @@ export function isIgnored(object: Json, ignored: readonly Ignored[]): boolean {
   return rulesFor(object, ignored).some(({ field }) => field === undefined);
 }
 
-/** Old ReplicaSets are a Deployment's history, which depends on timing. */
+/** Returns whether the object is an old ReplicaSet of a Deployment. Which ones exist depends on timing. */
 function isHistory(object: Json): boolean {
   return object.kind === "ReplicaSet" && dig(object, "spec", "replicas") === 0 &&
     dig(object, "metadata", "ownerReferences") !== undefined;
@@ -70,7 +73,8 @@ export function stateOf(objects: readonly Json[], ignored: readonly Ignored[]): 
     const named = generated.size === 0
       ? value
       : value.replace(/[a-z0-9][a-z0-9-]*/g, (word) => generated.get(word) ?? word);
-    return generated.get(value) ?? arbitrary.reduce((sofar, [pattern, name]) => sofar.replace(pattern, name), named);
+    return generated.get(value) ??
+      nondeterministicValues.reduce((sofar, [pattern, name]) => sofar.replace(pattern, name), named);
   }
   const entries = objects.filter((each) => !isIgnored(each, ignored) && !isHistory(each)).map(
     (object) => {
@@ -101,7 +105,7 @@ function fieldsOf(
     if (Array.isArray(value)) {
       const types = new Set<string>();
       for (const [index, item] of (name === "finalizers" ? value.toSorted() : value).entries()) {
-        // A condition that is there twice is listed by its position.
+        // Conditions are keyed by type, or by index if the type is repeated.
         const type = name === "conditions" ? text(dig(item, "type")) : "";
         add(`${path}[${type === "" || types.has(type) ? index : type}]`, "", item);
         types.add(type);
@@ -118,7 +122,7 @@ function fieldsOf(
   return fields;
 }
 
-/** Names a difference for the `masked` of {@linkcode differences}. A masked value must still be there. */
+/** Returns a difference's key for the `masked` argument of {@linkcode differences}. A masked field must still exist. */
 export function maskOf({ object, field, expected, actual }: Difference): string {
   return `${object} ${field}${expected === undefined || actual === undefined ? " (present or not)" : ""}`;
 }

@@ -2,18 +2,18 @@ import type { RegisterOperation, RegisterValue } from "./history.ts";
 import { searchOneKey } from "./search.ts";
 
 /**
- * Is a history of concurrent operations on registers linearizable? Wing and Gong's search ("Testing and Verifying
- * Concurrent Objects", 1993) with Lowe's memory of (state, done set) ("Testing for Linearizability", 2017), one key at a
- * time, which is sound because linearizability is local (Herlihy and Wing, 1990).
+ * Checks whether a history of concurrent register operations is linearizable. It uses Wing and Gong's search ("Testing
+ * and Verifying Concurrent Objects", 1993) with Lowe's memoization of (state, done set) ("Testing for Linearizability",
+ * 2017). Keys are checked separately, which is sound because linearizability is local (Herlihy and Wing, 1990).
  *
- * Every write of a history carries a value of its own, so that a value names a version: "if the object is still as I saw
- * it" is a comparison with the value that was seen, and a write whose answer never came needs no version invented.
+ * Every write has a unique value, so a value identifies a version. A conditional write can thus compare values, and a
+ * write without a response needs no version.
  */
 
 export type * from "./history.ts";
 
 export interface CheckOptions {
-  /** Steps of the search over all keys before it gives up. */
+  /** The maximum number of search steps over all keys. */
   readonly stepsMax?: number;
   /** The values that a key may hold at first. By default it does not exist. */
   readonly initial?: (key: string) => readonly RegisterValue[];
@@ -25,10 +25,10 @@ export type LinearizabilityResult =
     readonly verdict: "violated";
     readonly steps: number;
     readonly key: string;
-    /** The operations on `key`, by call. */
+    /** The operations on `key`, sorted by call time. */
     readonly history: readonly RegisterOperation[];
   }
-  /** The search was given up: nothing is proven. */
+  /** The search reached its step limit, so nothing is proven. */
   | { readonly verdict: "undecided"; readonly steps: number; readonly key: string };
 
 export const defaultStepsMax = 20_000_000;

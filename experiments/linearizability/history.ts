@@ -5,23 +5,23 @@ export type RegisterAction =
   | { readonly kind: "get" }
   /** Takes effect when the key does not exist. */
   | { readonly kind: "create"; readonly value: string }
-  /** Takes effect, whatever there was. */
+  /** Takes effect unconditionally. */
   | { readonly kind: "write"; readonly value: string }
   /** Takes effect when the key exists. */
   | { readonly kind: "put"; readonly value: string }
   /** Takes effect when the key holds `expected`. */
   | { readonly kind: "swap"; readonly expected: string; readonly value: string }
-  /** Takes effect when the key holds `expected`; null: when it exists. */
+  /** Takes effect when the key holds `expected` or, if that is null, when the key exists. */
   | { readonly kind: "delete"; readonly expected: RegisterValue };
 
 export type RegisterOutcome =
-  /** A get's answer. */
+  /** The result of a get. */
   | { readonly kind: "read"; readonly value: RegisterValue }
   /** A write took effect. */
   | { readonly kind: "done" }
-  /** A write took no effect, its condition did not hold. */
+  /** A write had no effect because its condition did not hold. */
   | { readonly kind: "refused" }
-  /** Nobody knows: it took effect at some time after its call, or never. */
+  /** The operation took effect at some time after its call, or never. */
   | { readonly kind: "unknown" };
 
 export interface RegisterOperation {
@@ -30,7 +30,7 @@ export interface RegisterOperation {
   readonly key: string;
   readonly action: RegisterAction;
   readonly outcome: RegisterOutcome;
-  /** Any unit, one clock. */
+  /** The call time, in any unit. All operations must use the same clock. */
   readonly calledAt: number;
   /** Ignored where the outcome is unknown: such an operation returns at infinity. */
   readonly returnedAt: number;

@@ -1,31 +1,31 @@
 import { checkLinearizable, type RegisterOperation, type RegisterValue } from "./check.ts";
 
-/** Each single check while a history is being reduced may take this many steps; one that needs more counts as passing. */
+/** The step limit of each check during reduction. A check that exceeds it counts as passing. */
 const reduceStepsMax = 300_000;
-/** Operations left after cutting by time beyond which single ones are not tried any more. */
+/** Removing single operations is tried only if at most this many remain after trimming by time. */
 const singleRemovalsMax = 400;
 
 /**
- * The shortest part of one key's violated history that still is a violation whatever the key held when the part began,
- * so that it convinces by itself. Every cut is sound: if what is left cannot be ordered, the whole could not.
+ * Reduces one key's violating history to the shortest part that is a violation for any initial value. Every cut is
+ * sound: if the remainder cannot be linearized, neither can the whole.
  */
 export function reduceHistory(history: readonly RegisterOperation[]): readonly RegisterOperation[] {
   const sorted = [...history].sort((a, b) => a.calledAt - b.calledAt);
-  let part = cutEnd(sorted);
-  const begun = cutBegin(part);
-  if (begun !== null) part = begun;
-  const freeStart = begun !== null;
+  let part = shortestFailingPrefix(sorted);
+  const suffix = shortestFailingSuffix(part);
+  if (suffix !== null) part = suffix;
+  const anyInitialValue = suffix !== null;
   if (part.length > singleRemovalsMax) return part;
-  return dropSingles(part, freeStart);
+  return dropSingles(part, anyInitialValue);
 }
 
-function fails(history: readonly RegisterOperation[], freeStart: boolean): boolean {
-  const initial = () => freeStart ? valuesNamed(history) : [null];
+function fails(history: readonly RegisterOperation[], anyInitialValue: boolean): boolean {
+  const initial = () => anyInitialValue ? possibleInitialValues(history) : [null];
   return checkLinearizable(history, { stepsMax: reduceStepsMax, initial }).verdict === "violated";
 }
 
-/** Everything that the key may have held before: nothing, what somebody read or expected, or what nobody names. */
-function valuesNamed(history: readonly RegisterOperation[]): RegisterValue[] {
+/** Returns the possible initial values: absent, each value that is read or expected, and one unmentioned value. */
+function possibleInitialValues(history: readonly RegisterOperation[]): RegisterValue[] {
   const named = new Set<RegisterValue>([null, "a value that nobody names"]);
   for (const { action, outcome } of history) {
     if (outcome.kind === "read") named.add(outcome.value);
@@ -34,8 +34,8 @@ function valuesNamed(history: readonly RegisterOperation[]): RegisterValue[] {
   return [...named];
 }
 
-/** The shortest failing prefix: prefixes of a linearizable history are linearizable, so halving finds it. */
-function cutEnd(history: readonly RegisterOperation[]): RegisterOperation[] {
+/** Finds the shortest failing prefix by binary search, since prefixes of a linearizable history are linearizable. */
+function shortestFailingPrefix(history: readonly RegisterOperation[]): RegisterOperation[] {
   const returns = history.filter((each) => each.outcome.kind !== "unknown").map((each) => each.returnedAt)
     .sort((a, b) => a - b);
   const upTo = (time: number) =>
@@ -50,13 +50,13 @@ function cutEnd(history: readonly RegisterOperation[]): RegisterOperation[] {
     else low = middle + 1;
   }
   const cut = upTo(returns[high] ?? Infinity);
-  // An answer that had not come by then and that was a read says nothing.
-  const told = cut.filter((each) => !(each.outcome.kind === "unknown" && each.action.kind === "get"));
-  return fails(told, false) ? told : [...history];
+  // Drop reads that were still pending at the cut, because they constrain nothing.
+  const constraining = cut.filter((each) => !(each.outcome.kind === "unknown" && each.action.kind === "get"));
+  return fails(constraining, false) ? constraining : [...history];
 }
 
-/** The part after the latest time from which it still fails for every start; null when only the whole fails. */
-function cutBegin(history: readonly RegisterOperation[]): RegisterOperation[] | null {
+/** Returns the shortest suffix that fails for every initial value, or null if even the whole history does not. */
+function shortestFailingSuffix(history: readonly RegisterOperation[]): RegisterOperation[] | null {
   const times = [-Infinity, ...history.map((each) => each.returnedAt).sort((a, b) => a - b)];
   const from = (time: number) => history.filter((each) => each.outcome.kind === "unknown" || each.returnedAt > time);
   if (!fails(history, true)) return null;
@@ -70,12 +70,12 @@ function cutBegin(history: readonly RegisterOperation[]): RegisterOperation[] | 
   return from(times[low] ?? -Infinity);
 }
 
-/** Takes away, one by one, what changes nothing (reads, refusals) or cannot matter, as long as the rest still fails. */
-function dropSingles(history: readonly RegisterOperation[], freeStart: boolean): RegisterOperation[] {
+/** Removes reads, refused writes and unobservable writes one at a time, as long as the rest still fails. */
+function dropSingles(history: readonly RegisterOperation[], anyInitialValue: boolean): RegisterOperation[] {
   let left = [...history];
   for (const candidate of history) {
     const without = left.filter((each) => each !== candidate);
-    if (isRemovable(candidate, without) && fails(without, freeStart)) left = without;
+    if (isRemovable(candidate, without) && fails(without, anyInitialValue)) left = without;
   }
   return left;
 }
@@ -104,7 +104,9 @@ function namesAbsence(operation: RegisterOperation): boolean {
   return operation.action.kind === "create" || (operation.outcome.kind === "read" && operation.outcome.value === null);
 }
 
-/** One line a client, time from left to right (order is true, lengths are not). */
+/**
+ * Draws the history with one row per client and time from left to right. Order is exact, but lengths are not to scale.
+ */
 export function drawHistory(history: readonly RegisterOperation[]): string {
   const events = history.flatMap((operation) => [
     { operation, isCall: true, time: operation.calledAt },
@@ -143,7 +145,7 @@ export function drawHistory(history: readonly RegisterOperation[]): string {
   return lines.join("\n");
 }
 
-/** An operation and its answer in a few words: `put v1 ok`, `get = v1`, `v1 -> v2 ?`. */
+/** Describes an operation and its outcome briefly: `put v1 ok`, `get = v1`, `v1 -> v2 ?`. */
 export function describeOperation({ action, outcome }: RegisterOperation): string {
   const answer = outcome.kind === "read"
     ? ` = ${outcome.value ?? "nothing"}`

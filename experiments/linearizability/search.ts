@@ -1,18 +1,18 @@
 import type { RegisterAction, RegisterOperation, RegisterValue } from "./history.ts";
 
 /**
- * The search for an order of one key's operations: Wing and Gong's, with Lowe's memory. Five cuts keep a failover, after
- * which hundreds of writes have no known outcome, decidable. Each keeps at least one shortest order, so none loses a
- * history that has one:
+ * Searches for a linearization of one key's operations (Wing and Gong, with Lowe's memoization). After a failover,
+ * hundreds of writes have an unknown outcome, so five pruning rules keep the search tractable. Each preserves at least
+ * one shortest valid order:
  *
- * - Values that nobody reads or expects are one value: no answer tells them apart.
- * - An answer that fits the state and changes nothing is taken at once: an order that has it later is as good with it here.
- * - Of writes that do the same to the state, the one that returns first goes first (unknown outcomes return at infinity):
- *   the two change places in any order that has them the other way round.
- * - A value is not left for another while somebody still has to see it and nobody is left to write it again.
- * - A write of unknown outcome is taken only where what comes next needs it: where it does not, leaving it out is shorter.
+ * - Values that are never read or expected are merged, because no response distinguishes them.
+ * - A read or refusal that fits the state is taken at once, because taking it later is never better.
+ * - Among equivalent writes, the one that returns first goes first (unknown outcomes return at infinity), because they
+ *   can be swapped in any other order.
+ * - A value is not overwritten while an operation still has to observe it and no remaining write can restore it.
+ * - A write with an unknown outcome is taken only if a next operation needs it. Otherwise omitting it is shorter.
  *
- * And what failed with some writes of unknown outcome still to be had fails with fewer of them, all else being equal.
+ * Also, a position that failed with some unknown-outcome writes still available fails with any subset of them.
  */
 export function searchOneKey(
   operations: readonly RegisterOperation[],
@@ -21,7 +21,7 @@ export function searchOneKey(
 ): { result: "explained" | "impossible" | "exhausted"; steps: number } {
   const { states, moves } = compile(operations);
   const timeline = new Timeline(moves);
-  const memory = new Memory();
+  const memory = new VisitedPositions();
   const stack: Choice[] = [];
   let state = states(initial);
   let steps = 0;
@@ -57,7 +57,7 @@ export function searchOneKey(
   }
 }
 
-/** A place of the search: what was seen on arrival, and the writes that may come next, of which `next` is untried. */
+/** A search node: the reads and refusals taken on arrival, the candidate writes, and the index of the next to try. */
 interface Choice {
   readonly state: number;
   readonly observed: Move[];
@@ -65,24 +65,26 @@ interface Choice {
   next: number;
 }
 
-/** States as numbers: the key does not exist; it holds a value that nobody names; 2 and more: a named value. */
+/**
+ * States are numbers: 0 if the key is absent, 1 for a value that is never read or expected, 2 and up for the others.
+ */
 const absent = 0;
 const unnamed = 1;
 
-/** An operation, by what it needs of the state and what it makes of it. */
+/** An operation, reduced to its precondition and its effect on the state. */
 interface Move {
   readonly index: number;
   readonly calledAt: number;
-  /** Infinity: its outcome is unknown. */
+  /** Infinity if the outcome is unknown. */
   readonly returnedAt: number;
   /** Whether the operation's response is possible in this state. */
   readonly fits: (state: number) => boolean;
   readonly isObserver: boolean;
-  /** The one state that it can happen in, if it has an answer and that is a named value; else -1. */
+  /** The state that the operation requires, if its outcome is known and it requires a specific one. Otherwise -1. */
   readonly needs: number;
-  /** The state after it, of writes. */
+  /** The state after a write. */
   readonly after: number;
-  /** Writes of one kind do the same in every state. */
+  /** Writes of the same kind have the same effect in every state. */
   readonly kind: string;
 }
 
@@ -101,7 +103,7 @@ function compile(
   const moves = operations.flatMap((operation, index): Move[] => {
     const { action, outcome, calledAt } = operation;
     const isOpenEnded = outcome.kind === "unknown";
-    // A get without an answer says nothing.
+    // A get without a response constrains nothing.
     if (action.kind === "get" && outcome.kind !== "read") return [];
     const returnedAt = isOpenEnded ? Infinity : Math.max(operation.returnedAt, calledAt);
     const times = { index, calledAt, returnedAt };
@@ -145,7 +147,9 @@ function conditionOf(
   }
 }
 
-/** The writes worth trying next, known outcomes first. No answer at hand fits `state`. */
+/**
+ * Returns the writes worth trying next, known outcomes first. Called when no available read or refusal fits `state`.
+ */
 function optionsIn(state: number, timeline: Timeline): readonly Move[] {
   const available = timeline.available();
   const firstOfKind = new Map<string, Move>();
@@ -164,8 +168,7 @@ function optionsIn(state: number, timeline: Timeline): readonly Move[] {
 }
 
 /**
- * Tracks the operations that are in the order already, and those that may come next: all that were called before the
- * first return still to come.
+ * Tracks which operations are already ordered and which may come next: those called before the earliest pending return.
  */
 class Timeline {
   /** The operations, sorted by their call. */
@@ -174,12 +177,12 @@ class Timeline {
   readonly #returns: readonly Move[];
   readonly #position = new Map<Move, number>();
   readonly #done: Uint8Array;
-  /** All known ones before these are done. */
+  /** All operations with a known outcome before these two indexes are done. */
   #firstCall = 0;
   #firstReturn = 0;
-  /** Called and of unknown outcome, before `#firstCall`: they may come at any time. */
+  /** The operations with an unknown outcome. They may take effect at any time after their call. */
   readonly #unknown: readonly Move[];
-  /** For each state, how many operations still have to happen in it, and how many may still lead to it. */
+  /** For each state, the number of remaining operations that require it and of remaining writes that produce it. */
   readonly #needed = new Map<number, number>();
   readonly #writers = new Map<number, number>();
   missing: number;
@@ -200,7 +203,7 @@ class Timeline {
     if (!move.isObserver) this.#writers.set(move.after, (this.#writers.get(move.after) ?? 0) + by);
   }
 
-  /** Whether `write` may end `state`: nobody else needs it, or it can come again. */
+  /** Returns whether `write` may overwrite `state`: no other operation requires it, or a later write can restore it. */
   mayLeave(state: number, write: Move): boolean {
     if (state === absent || state === unnamed || (this.#writers.get(state) ?? 0) > 0) return true;
     return (this.#needed.get(state) ?? 0) === (write.needs === state ? 1 : 0);
@@ -231,7 +234,7 @@ class Timeline {
     if (move.returnedAt === Infinity) return;
     this.missing++;
     this.#firstCall = Math.min(this.#firstCall, position);
-    // Returns are few between two choices: walking back costs less than a second index.
+    // Few operations return between two choices, so scanning back is cheaper than a second index.
     while (this.#firstReturn > 0 && (this.#returns[this.#firstReturn]?.returnedAt ?? Infinity) >= move.returnedAt) {
       this.#firstReturn--;
     }
@@ -242,7 +245,7 @@ class Timeline {
     return this.#returns[this.#firstReturn]?.returnedAt ?? Infinity;
   }
 
-  /** An answer that fits the state and may come next. */
+  /** Returns a read or refusal that fits the state and may come next. */
   observer(state: number): Move | null {
     const until = this.#until();
     for (let i = this.#firstCall; i < this.#moves.length; i++) {
@@ -268,7 +271,7 @@ class Timeline {
     return found;
   }
 
-  /** The known ones in the order, as text: the first that is missing, then those beyond it. */
+  /** Encodes the ordered known-outcome operations as a key: the first index not done, then the done ones after it. */
   knownDone(): string {
     const until = this.#until();
     let key = `${this.#firstCall}`;
@@ -280,7 +283,7 @@ class Timeline {
     return key;
   }
 
-  /** The others in the order, by call. */
+  /** Returns the indexes of the ordered unknown-outcome operations, sorted by call time. */
   unknownDone(): number[] {
     const until = this.#until();
     const found: number[] = [];
@@ -292,11 +295,11 @@ class Timeline {
   }
 }
 
-/** Where the search has been. */
-class Memory {
+/** The search positions that were already visited. */
+class VisitedPositions {
   readonly #visited = new Map<string, (readonly number[])[]>();
 
-  /** False: it has been there with as many writes of unknown outcome still to be had, or more. */
+  /** Records a position. Returns false if it was already visited with a subset of these unknown-outcome writes used. */
   enter(known: string, state: number, unknown: readonly number[]): boolean {
     const key = `${known} ${state}`;
     const before = this.#visited.get(key);
@@ -310,7 +313,6 @@ class Memory {
   }
 }
 
-/** Both ascending by call. */
 function isSubset(some: readonly number[], all: readonly number[]): boolean {
   const has = new Set(all);
   return some.every((each) => has.has(each));

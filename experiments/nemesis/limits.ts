@@ -1,10 +1,9 @@
-/** A window's keys are used for so long, then checked and forgotten: that bounds memory and the checker's search. */
+/** A window's keys are used for this long, then checked and discarded, which bounds memory and the checker's search. */
 export const windowMs = 10_000;
-/** Registers of a window. */
 export const keysPerWindow = 16;
-/** Steps of the checker for one window; one that needs more is undecided, and said so. */
+/** The checker's step limit per window. A window that exceeds it is reported as undecided. */
 export const stepsPerWindow = 5_000_000;
-/** Windows that wait for their last answers; more of them and the run ends. */
+/** The run ends if more windows than this are waiting for responses. */
 export const openWindowsMax = 12;
 /** Pause between two faults. */
 export const calmMsMin = 500;
@@ -12,21 +11,21 @@ export const calmMsMax = 4_000;
 /** How long a pause, a partition, slow links or a full disk last. */
 export const faultMsMin = 300;
 export const faultMsMax = 4_000;
-/** Share of faults after which the next does not wait until all members are back. */
+/** The share of faults after which the next one starts without waiting for all members to recover. */
 export const overlapShare = 0.25;
-/** A transaction over two keys every so often. */
+/** The interval between two-key transactions. */
 export const pairPeriodMs = 100;
-/** How often the alarms of disks that are no longer full are ended. */
+/** The interval for disarming the NOSPACE alarms of disks that are no longer full. */
 export const disarmPeriodMs = 1_000;
-/** A longer time without an acknowledged write, with a fault every few seconds and each healed, is a cluster that does not live. */
+/** The store fails the liveness check if no write is acknowledged for this long. Each fault lasts only seconds. */
 export const pauseMsMax = 60_000;
-/** How often old revisions are compacted, and how many stay. */
+/** The compaction interval, and the number of revisions that compaction keeps. */
 export const compactPeriodMs = 20_000;
 export const compactKeep = 5_000;
-/** How long after the end, all healed, the watches may take to have everything. */
+/** The time that watches get to catch up after the run has ended and all faults are healed. */
 export const drainMs = 20_000;
-/** Violations that are kept in words; all are counted. */
+/** The maximum number of violation messages kept. All violations are counted. */
 export const wordsMax = 50;
-/** Events and acknowledged writes that wait for the slowest watch; beyond them that watch has failed. */
+/** The slowest watch fails when more events and acknowledged writes than this are waiting for it. */
 export const pendingMax = 500_000;
 export const progressPeriodMs = 15_000;

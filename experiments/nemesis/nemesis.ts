@@ -18,15 +18,15 @@ export const nemesisKinds = [
 export type NemesisKind = typeof nemesisKinds[number];
 
 export interface Nemesis {
-  /** How often each fault was made. */
+  /** The number of injected faults by kind. */
   readonly counts: Readonly<Record<NemesisKind, number>>;
-  /** Ends with everything healed; rejects when the cluster did not come back from a fault. */
+  /** Stops and heals all faults. Rejects if the cluster did not recover from a fault. */
   stop(): Promise<void>;
-  /** Settles, with the reason, when it gave up. */
+  /** Resolves with the error if the nemesis gives up. */
   readonly failed: Promise<Error>;
 }
 
-/** Breaks the members of a live store at random, one fault after the other, until it is stopped. */
+/** Injects random faults into the members of a live store, one at a time, until stopped. */
 export function startNemesis(
   breaker: Breaker,
   random: Prng,
@@ -46,12 +46,12 @@ export function startNemesis(
     return { all: targets, leader: targets.find((each) => each.role === "leader") };
   }
 
-  /** One fault from start to end; what takes time ends early when it is told to stop, and heals all the same. */
-  async function once(kind: NemesisKind): Promise<void> {
+  /** Injects one fault and heals it. A lasting fault is healed early when the nemesis is stopped. */
+  async function injectFault(kind: NemesisKind): Promise<void> {
     const { all, leader } = await members();
     const one = all[random.int(Math.max(1, all.length))];
     const target = kind.endsWith("leader") ? leader : one;
-    if (target === undefined) return; // nobody leads, or nobody runs, at this moment
+    if (target === undefined) return; // There is no leader or no running member right now.
     counts[kind]++;
     onFault(kind, kind === "kill-all" || kind === "slow-links" ? "all members" : target.name);
     const hold = () => timers.sleep(upTo(limits.faultMsMin, limits.faultMsMax), stopping.signal).catch(() => {});
@@ -91,11 +91,11 @@ export function startNemesis(
     while (!stopping.signal.aborted) {
       await timers.sleep(upTo(limits.calmMsMin, limits.calmMsMax), stopping.signal).catch(() => {});
       if (stopping.signal.aborted) return;
-      await once(nemesisKinds[random.int(nemesisKinds.length)] ?? "kill-one").catch((error) => {
+      await injectFault(nemesisKinds[random.int(nemesisKinds.length)] ?? "kill-one").catch((error) => {
         // The chosen target died before it was hit; the next fault finds another.
         if (!String(error).includes("is not running")) throw error;
       });
-      // Mostly one fault at a time: the cluster must live through each. Now and then the next comes at once.
+      // Usually wait for recovery, to prove that the cluster survives each fault. Sometimes let faults overlap.
       if (random.next() > limits.overlapShare) await breaker.awaitRecovery();
     }
   }

@@ -1,7 +1,7 @@
 import { pauseMsMax } from "./limits.ts";
 import type { NemesisReport } from "./run.ts";
 
-/** One line while it runs. */
+/** Formats the progress line that is printed during a run. */
 export function progressLine(report: NemesisReport): string {
   const { operations, watches, linearizable } = report;
   const faults = Object.values(report.faults).reduce((a, b) => a + b, 0);
@@ -19,7 +19,7 @@ function clockOf(elapsedMs: number): string {
   return `${String(Math.floor(seconds / 60)).padStart(2, "0")}:${String(seconds % 60).padStart(2, "0")}`;
 }
 
-/** Undecided: nothing bad was seen, and the checker gave some window up. */
+/** Returns the conclusion. UNDECIDED means that no violation was found, but the checker gave up on a window. */
 function conclusionOf(
   { green, longestPauseMs, linearizable, lostAcknowledgedWrites, watches, ended }: NemesisReport,
 ): string {
@@ -29,7 +29,7 @@ function conclusionOf(
   return linearizable.verdict === "undecided" && !isBad ? "UNDECIDED: nothing is proven either way" : "RED";
 }
 
-/** The verdict on one page. */
+/** Formats the final report as text. */
 export function nemesisText(report: NemesisReport): string {
   const { operations, watches, linearizable, latencyMs } = report;
   const mark = (good: boolean) => good ? "✔" : "✖";

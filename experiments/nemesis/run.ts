@@ -25,11 +25,11 @@ export interface NemesisConfig {
   readonly seed: number;
   readonly onFault: (kind: NemesisKind, target: string) => void;
   readonly onProgress: (report: NemesisReport) => void;
-  /** Ends it early; what was seen so far is judged. */
+  /** Aborts the run. The operations recorded so far are still checked. */
   readonly signal: AbortSignal;
 }
 
-/** The verdict, and its JSON: docs/chaos.md tells each field. */
+/** The JSON report. docs/chaos.md describes each field. */
 export interface NemesisReport {
   readonly scenario: "nemesis";
   readonly seed: number;
@@ -45,13 +45,13 @@ export interface NemesisReport {
     readonly unknown: number;
     readonly untried: number;
   };
-  /** From the moment an operation was due; what never was answered is not among them. */
+  /** Latency from each operation's due time, excluding operations with an unknown outcome. */
   readonly latencyMs: { readonly p50: number; readonly p99: number; readonly p999: number; readonly max: number };
-  /** Between two acknowledged writes, or after the last one. Beyond a minute the verdict is red. */
+  /** The longest time without an acknowledged write. More than a minute fails the run. */
   readonly longestPauseMs: number;
   readonly linearizable: {
     readonly verdict: "linearizable" | "violated" | "undecided";
-    /** Each window has keys of its own, and every key of every window was checked. */
+    /** The number of checked windows. Each has its own keys, all of which were checked. */
     readonly windows: number;
     readonly undecidedWindows: number;
     readonly operations: number;
@@ -63,19 +63,21 @@ export interface NemesisReport {
     readonly watchers: number;
     readonly events: number;
     readonly resumes: number;
-    /** Told that history was compacted away, and excused for what was. */
+    /** The number of compaction errors. The compacted events do not count as missing. */
     readonly relists: number;
     readonly comparedRevisions: number;
     readonly violations: Readonly<Record<WatchCheck, number>>;
     readonly words: readonly string[];
   };
   readonly memoryBytes: number;
-  /** Why the run ended before its time; null: it did not. */
+  /** The reason why the run ended early, or null if it did not. */
   readonly ended: string | null;
   readonly green: boolean;
 }
 
-/** Random faults over a live store under a mixed load, judged as it goes, in memory that does not grow. */
+/**
+ * Injects random faults into a live store under a mixed load, and checks the results continuously in bounded memory.
+ */
 export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platform: Platform): Promise<NemesisReport> {
   const { clock, timers } = platform;
   const breaker = new Breaker(spec, platform);
@@ -93,7 +95,7 @@ export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platf
 
   const report = () => state.report({ elapsedMs: clock.monotonic() - startedAt, load, nemesis, watches, ended });
 
-  /** Runs `body` every so often until the end; what it rejects with is a fault's doing. */
+  /** Runs `body` periodically until the run ends. Its errors are ignored because faults cause them. */
   function every(periodMs: number, body: () => Promise<void> | void): void {
     loops.push((async () => {
       while (!stopLoops.signal.aborted) {
@@ -153,7 +155,7 @@ export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platf
       const target = Math.min(state.compared, (await store.status()).revision - limits.compactKeep);
       if (target > revision) await store.compact(target);
     });
-    // An operator disarms the alarm once there is room again. A disk that is still full would only raise it anew.
+    // Disarm the alarm as an administrator would, but only when the disk has space, or it would be raised again.
     every(limits.disarmPeriodMs, async () => {
       if (!breaker.faulty) await disarmNoSpace(store);
     });
@@ -186,7 +188,7 @@ export async function runNemesis(spec: ClusterSpec, config: NemesisConfig, platf
   }
 }
 
-/** All is healed: every watch must now get everything that was written. */
+/** Checks that every watch catches up with all writes once the faults are healed. */
 async function drain(
   state: Tally,
   watches: readonly JudgedWatch[],
@@ -212,7 +214,7 @@ interface Window {
   readonly operations: RegisterOperation[];
 }
 
-/** The load's time is cut into windows with keys of their own, so that each can be checked to its end and forgotten. */
+/** Splits the load into time windows with separate keys, so that each can be fully checked and then discarded. */
 class Windows {
   readonly #prefix: string;
   readonly #state: Tally;
@@ -240,7 +242,7 @@ class Windows {
     if (this.#open.length > limits.openWindowsMax) this.#state.overflow("windows wait for answers that do not come");
   }
 
-  /** Checks and forgets every window but the current one whose operations have all been answered. */
+  /** Checks and discards every past window that has no operations in flight. */
   async settle(load: Load): Promise<void> {
     for (const window of this.#open.filter((each) => each.number !== this.current)) {
       const suffix = `/${window.number}`;
@@ -257,12 +259,12 @@ class Windows {
     const keys = Array.from({ length: limits.keysPerWindow }, (_, i) => `${this.#prefix}register-${i}/${number}`);
     const success = keys.map((key) => ({ kind: "delete" as const, key: utf8(key) }));
     const store = must(this.#stores[number % this.#stores.length], "one of them");
-    // When nobody answers they stay: the next run's prefix is another.
+    // On failure the keys remain, which is harmless because the next run uses another prefix.
     await store.txn({ compare: [], success, failure: [] }).catch(() => {});
   }
 }
 
-/** Everything that is counted. */
+/** The counters and check results of a run. */
 class Tally {
   readonly #spec: ClusterSpec;
   readonly #config: NemesisConfig;
@@ -296,7 +298,7 @@ class Tally {
     this.overflow = resolve;
   }
 
-  /** Counts the pause that is going on: a store that takes no more writes acknowledges none that would end it. */
+  /** Counts the current write pause, which would otherwise go unrecorded if no write ever succeeded again. */
   waited(now: number): void {
     this.#lastAckAt ??= now;
     this.#longestPauseMs = Math.max(this.#longestPauseMs, now - this.#lastAckAt);

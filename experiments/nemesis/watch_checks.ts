@@ -27,32 +27,32 @@ export interface WatchViolation {
   readonly words: string;
 }
 
-/** One event, as short as it can be compared. */
-interface Told {
+/** A delivered event, reduced to the fields that are compared. */
+interface DeliveredEvent {
   readonly revision: number;
   readonly key: string;
-  /** Null: deleted. */
+  /** Null for a deletion. */
   readonly value: string | null;
 }
 
-/** Keys whose last pair a judge remembers: more than are ever alive at once, since old ones are deleted. */
+/** The number of keys whose last value is remembered. It exceeds the number of live keys, as old ones are deleted. */
 const rememberedKeysMax = 10_000;
 
-/** Judges one watch as it is delivered, and keeps what it was told until {@linkcode compareHistories} has compared it. */
+/** Checks one watch's events on delivery, and keeps them until {@linkcode compareHistories} has compared them. */
 export class WatchJudge {
   readonly name: string;
   readonly #matches: (key: string) => boolean;
   readonly #onViolation: (violation: WatchViolation) => void;
   /** Deliveries that were not compared yet. */
-  #told: Told[] = [];
-  /** Starts of stretches that were not compared yet. */
-  #seams: number[] = [];
-  /** Everything up to here was delivered, says the watch. */
+  #delivered: DeliveredEvent[] = [];
+  /** The revisions at which the watch was opened or reopened, where not yet compared. */
+  #openRevisions: number[] = [];
+  /** The revision up to which the watch has reported that everything was delivered. */
   #complete = 0;
   #lastEvent = 0;
-  /** Null value: deleted. */
+  /** The last revision and value of each key. A null value means that the key was deleted. */
   readonly #pairs = new Map<string, { readonly revision: number; readonly value: string | null }>();
-  /** Whether every change of a key since it was created is known: not after a gap that was allowed. */
+  /** Whether every change of every key is known. It becomes false after a gap caused by compaction. */
   #knowsAll: boolean;
   events = 0;
 
@@ -71,26 +71,26 @@ export class WatchJudge {
   }
 
   get pending(): number {
-    return this.#told.length;
+    return this.#delivered.length;
   }
 
   matches(key: string): boolean {
     return this.#matches(key);
   }
 
-  /** A stretch begins with `revision`. */
+  /** Records that the watch was opened or reopened at `revision`. */
   opened(revision: number): void {
-    this.#seams.push(revision);
+    this.#openRevisions.push(revision);
     if (this.#complete === 0) this.#complete = revision - 1;
   }
 
-  /** History below was compacted: what is missing up to `revision` is no fault of the watch. */
+  /** Records a compaction, so that events missing up to `revision` do not count as violations. */
   excused(revision: number): void {
     this.#complete = Math.max(this.#complete, revision);
     this.#lastEvent = Math.max(this.#lastEvent, revision);
     this.#knowsAll = false;
     this.#pairs.clear();
-    this.#told = [];
+    this.#delivered = [];
     this.excusedUpTo = revision;
   }
 
@@ -126,7 +126,7 @@ export class WatchJudge {
     if (this.#knowsAll && !twice) this.#compareWithPair(event, key);
     this.#lastEvent = Math.max(this.#lastEvent, revision);
     this.#remember(key, revision, value);
-    this.#told.push({ revision, key, value });
+    this.#delivered.push({ revision, key, value });
   }
 
   #compareWithPair({ type, kv, prevKv }: StoreEvent, key: string): void {
@@ -148,17 +148,17 @@ export class WatchJudge {
     if (this.#pairs.size <= rememberedKeysMax) return;
     for (const [old, pair] of this.#pairs) {
       if (pair.value !== null) continue;
-      this.#pairs.delete(old); // deleted long ago, and never written again
+      this.#pairs.delete(old); // The key was deleted long ago and is never written again.
       if (this.#pairs.size <= rememberedKeysMax / 2) break;
     }
   }
 
-  /** Hands over what was told up to `revision`, with the starts of the stretches that it came in. */
-  take(revision: number): { readonly told: readonly Told[]; readonly seams: readonly number[] } {
-    const end = this.#told.findIndex((each) => each.revision > revision);
-    const told = this.#told.splice(0, end === -1 ? this.#told.length : end);
-    const seams = this.#seams;
-    this.#seams = seams.filter((each) => each > revision);
+  /** Removes and returns the events up to `revision`, with the revisions at which the watch was opened. */
+  take(revision: number): { readonly told: readonly DeliveredEvent[]; readonly seams: readonly number[] } {
+    const end = this.#delivered.findIndex((each) => each.revision > revision);
+    const told = this.#delivered.splice(0, end === -1 ? this.#delivered.length : end);
+    const seams = this.#openRevisions;
+    this.#openRevisions = seams.filter((each) => each > revision);
     return { told, seams };
   }
 
@@ -171,7 +171,7 @@ function isCreate(kv: KeyValue): boolean {
   return kv.version === 1 && kv.createRevision === kv.modRevision;
 }
 
-/** One write that was acknowledged: these keys have these values at this revision (null: deleted). */
+/** One acknowledged write. A null value means a deletion. */
 export interface AcknowledgedWrite {
   readonly revision: number;
   readonly key: string;
@@ -186,9 +186,9 @@ export interface Comparison {
 }
 
 /**
- * Compares what all watches were told of the revisions behind `from` that each of them has finished. The history is what
- * any of them was told; each must have been told all of it that it asked for, and every acknowledged write is in it.
- * @param contiguous some watch sees every key, so that a revision without an event is missing
+ * Compares the watches over the revisions after `from` that all of them have completed. The history is the union of
+ * their events. Each watch must have received every matching event, and every acknowledged write must be in it.
+ * @param contiguous whether some watch sees every key, so that a revision without an event is a violation
  */
 export function compareHistories(
   judges: readonly WatchJudge[],
@@ -225,7 +225,7 @@ export function compareHistories(
       if (revision <= judge.excusedUpTo) continue;
       for (const key of history.get(revision)?.keys() ?? []) {
         if (!judge.matches(key) || own.has(`${revision} ${key}`)) continue;
-        // Missing before the first event of a stretch that was opened again: the seam leaks.
+        // An event missing between a reopening and the first event after it was lost by the resume.
         const atSeam = seams.some((seam, i) => i > 0 && revision >= seam && revision < (firsts[i] ?? Infinity));
         const check = atSeam ? "Resumable" : "Reliable";
         onViolation({ check, watch: judge.name, words: `${key} at ${revision} was never told` });

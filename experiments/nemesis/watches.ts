@@ -13,7 +13,7 @@ export interface JudgedWatch {
 
 const retryMs = 20;
 
-/** Watches everything behind `from` (of `prefix`, or of all keys), resuming whenever it ends, under the eyes of `judge`. */
+/** Watches `prefix`, or all keys, from revision `from`, resumes whenever the watch ends, and reports to `judge`. */
 export function judgedWatch(
   store: Store,
   prefix: string | null,

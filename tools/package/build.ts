@@ -1,6 +1,6 @@
 /**
- * Makes `dist/`, which is all that the npm package holds: this program as JavaScript, line by line as it is written here,
- * with declarations for those who import it. npm runs it (`prepare`) before it packs a checkout or installs a repository.
+ * Builds `dist/`, the whole content of the npm package: the program as JavaScript with unchanged line numbers, and type
+ * declarations. npm runs this (`prepare`) before packing a checkout or installing from a repository.
  */
 import { addOnList } from "../../cluster/host/addons/addon_list.ts";
 import { manualPage } from "../../cli/man.ts";
@@ -17,7 +17,7 @@ import { declarationsOf } from "./declarations.ts";
 import { packageProblems, runtimeImports, writeExplanations } from "./manifest.ts";
 import { deno, licencesOf, vendor } from "./vendor.ts";
 
-/** Programs import these modules; package.json has a name for each. */
+/** The library entry points. package.json exports each of them. */
 const libraries = [
   "mod.ts",
   "cluster/npm/on_node.ts",
@@ -94,7 +94,7 @@ async function build(root: string): Promise<string> {
   return `dist: ${files.length} modules, build ${id}`;
 }
 
-/** The built-in images of add-ons: bundled here, so that an installed package needs no bundler and no network. */
+/** Bundles the add-ons' built-in images, so that an installed package needs no bundler and no network. */
 async function bundleAddOns(root: string, target: string): Promise<void> {
   for (const [name, { program }] of Object.entries(addOnList)) {
     if (program === undefined) continue;
@@ -103,7 +103,7 @@ async function bundleAddOns(root: string, target: string): Promise<void> {
   }
 }
 
-/** Two packages with the same files have the same one. */
+/** Returns a short hash of the paths and contents of all files in a directory. */
 async function digestOf(directory: string): Promise<string> {
   const paths: string[] = [];
   const walk = (inside: string) => {

@@ -1,7 +1,7 @@
 import { stripTypeScriptTypes } from "node:module";
 import type { Edge } from "../import_rules.ts";
 
-/** The files that `roots` need when they run, themselves included, by the imports of the repository. */
+/** Returns `roots` and all repository files that they import transitively at run time. */
 export function filesOf(roots: readonly string[], edges: readonly Edge[]): string[] {
   const imports = Map.groupBy(
     edges.filter(({ to, typeOnly }) => typeOnly !== true && !/^\w+:/.test(to)),
@@ -12,11 +12,11 @@ export function filesOf(roots: readonly string[], edges: readonly Edge[]): strin
   return [...found].sort();
 }
 
-/** The JavaScript of a module, each thing where it was: a stack names the line of the source. */
+/** Strips the types from a module but preserves positions, so that stack traces match the source. */
 export function compiled(source: string): string {
   const lines = source.split("\n");
   return rewritten(stripTypeScriptTypes(source)).split("\n")
-    // Types leave blanks behind. What had blanks at its end may be inside a text.
+    // Trim the blanks that stripping left. Whitespace that already ended a line may be inside a string.
     .map((line, i) => /\s$/.test(lines[i] ?? "") ? line : line.trimEnd())
     .join("\n");
 }

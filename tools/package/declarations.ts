@@ -1,4 +1,4 @@
-// Not in deno.json: whoever only runs a cluster need not fetch it.
+// TypeScript is not in deno.json, so that users who only run a cluster need not download it.
 // deno-lint-ignore no-import-prefix
 import ts from "npm:typescript@6.0.3";
 
@@ -10,9 +10,9 @@ const compilerOptions: ts.CompilerOptions = {
 };
 
 /**
- * Declarations of modules and of all that these mention, by path. Each is made of its file alone, which takes seconds where
- * checking the program takes a minute: so what `roots` export has to say its type.
- * @throws {Error} for an export of `roots` that leaves its type to be found out
+ * Returns declaration files by path for `roots` and the modules that they reference. Isolated declarations take seconds
+ * instead of a full check's minute, but need explicit types on exports.
+ * @throws {Error} if an export of `roots` has an inferred type
  */
 export function declarationsOf(roots: readonly string[], read: (path: string) => string): Map<string, string> {
   const made = new Map<string, string>();

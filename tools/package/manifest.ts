@@ -9,7 +9,7 @@ interface Settings {
   readonly imports?: Readonly<Record<string, string>>;
 }
 
-/** Where package.json says otherwise than deno.json, by which everything here is tested. @param edges of what the package exports */
+/** Lists where package.json disagrees with deno.json, which the tests use. @param edges the libraries' imports */
 export function packageProblems(manifest: Manifest, settings: Settings, edges: readonly Edge[]): string[] {
   const problems: string[] = [];
   if (manifest.version !== settings.version) problems.push(`its version is not deno.json's, ${settings.version}`);
@@ -38,10 +38,10 @@ function nameOf(specifier: string): string {
   return /^npm:\/?(@?[^@]+)/.exec(specifier)?.[1] ?? specifier;
 }
 
-/** Kubernetes's own words on its types, which `kubectl explain` shows: a hundredth of the package that they are in. */
+/** The declarations whose comments `kubectl explain` shows. They are a hundredth of their npm package. */
 const explained = "@kubernetes/client-node/dist/gen/models/";
 
-/** The imports of deno.json without what only tests and tools need. @param edges of all that the package holds */
+/** Returns deno.json's imports without those only for tests and tools. @param edges the packaged files' imports */
 export function runtimeImports({ imports = {} }: Settings, edges: readonly Edge[]): Record<string, string> {
   const needed = packagesOf(edges);
   const kept = Object.entries(imports).filter(([, target]) => needed.has(nameOf(target)));

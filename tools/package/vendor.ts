@@ -1,4 +1,4 @@
-// Before @peculiar/x509 is loaded, which needs it.
+// This must load before @peculiar/x509, which depends on it.
 import "reflect-metadata";
 
 /**

@@ -1,4 +1,4 @@
-/** Runs test files in several processes at once: `main.ts [--except PATH]... [PATH]...`. plan.ts says which beside which. */
+/** Runs test files in parallel processes: `main.ts [--except PATH]... [PATH]...`. plan.ts decides which may overlap. */
 import { parseArgs } from "node:util";
 import { buildPage } from "../../cluster/host/addons/dashboard_page.ts";
 import { fetchDependencies } from "../../cluster/operations/control/dependencies.ts";
@@ -13,7 +13,7 @@ import { runJob } from "./run_job.ts";
 const timeoutMs = 600_000;
 /** At its low priority, a CPU-bound file may get only a tenth of a core. */
 const cpuBoundTimeoutMs = 1_800_000;
-/** Files of a job that take less are not listed. */
+/** A job's files are listed individually only if they take at least this long. */
 const notableSeconds = 3;
 
 function selectFiles(paths: readonly string[], except: readonly string[]): string[] {
@@ -24,7 +24,7 @@ function selectFiles(paths: readonly string[], except: readonly string[]): strin
     console.error(`There are no tests in ${unknown}`);
     Deno.exit(2);
   }
-  // A path that is asked for by name is not excepted.
+  // A path that is named explicitly overrides `--except`.
   const excluded = except.filter((folder) => !paths.some((path) => isUnder(path, folder)));
   return all.filter((file) =>
     (paths.length === 0 || paths.some((path) => isUnder(file, path))) && !excluded.some((path) => isUnder(file, path))
@@ -55,7 +55,7 @@ async function runAndPrint(job: Job, signal: AbortSignal): Promise<Counts> {
   return counts;
 }
 
-/** A failure that is rare may not come again, so its whole output stays. @returns a sentence that says where */
+/** Saves a failed job's full output, since a rare failure may not recur. Returns a sentence with the file's path. */
 async function keepLog(job: Job, output: string): Promise<string> {
   const directory = `${repositoryRoot()}/.cache/failed-tests`;
   const path = `${directory}/${job.name.replaceAll(/\W+/g, "-")}${Date.now()}.log`;
@@ -99,7 +99,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { except: { type: "string", multiple: true, default: [] } },
 });
-// Not in a user namespace: there the clusters would take an ordinary user for root.
+// Only real root unshares: in a user namespace, the clusters would mistake an ordinary user for root.
 const canUnshareNetwork = Deno.uid() === 0 &&
   await run("unshare", unshareArgs("true")).then(({ code }) => code === 0, () => false);
 const jobs = planJobs(selectFiles(positionals, values.except), canUnshareNetwork);

@@ -3,7 +3,7 @@
  * path prefixes.
  */
 
-/** Files whose verdict depends on a cluster's timers being served promptly. Nothing runs beside them. */
+/** Timing-sensitive test files. Nothing runs concurrently with them. */
 const runsAlone: readonly string[] = [
   "tests/long/chaos_test.ts",
   "tests/long/bench_test.ts",
@@ -88,7 +88,7 @@ const slowest: readonly string[] = [
   "bench/",
 ];
 
-/** For the test that no list goes stale when files move. */
+/** Exported for the test that checks that every listed path exists. */
 export const listedPaths = [runsAlone, needsRegistry, live, cpuBound, sharesIsolate, usesClusterAddresses, slowest]
   .flat();
 
@@ -138,7 +138,7 @@ export function planJobs(files: readonly string[], canUnshareNetwork: boolean): 
   return jobs.sort((a, b) => rankOf(a) - rankOf(b));
 }
 
-/** Whether `job` may start now. Jobs of normal priority get a core each, and half as many CPU-bound ones fill the gaps. */
+/** Returns whether `job` may start. There is one normal job per core, plus half as many low-priority CPU-bound jobs. */
 export function mayStart(job: Job, running: readonly Job[], cores: number): boolean {
   if (running.length === 0) return true;
   if (job.runsAlone || running.some((each) => each.runsAlone)) return false;

@@ -1,4 +1,4 @@
-/** Reads what `deno test` prints. */
+/** The test counts parsed from the output of `deno test`. */
 import { ignoredTests } from "../../containers/testing/own_network.ts";
 
 export interface Counts {
@@ -8,12 +8,12 @@ export interface Counts {
   readonly skipped: readonly string[];
 }
 
-/** The name of an empty test that announces a file in a shared isolate, as Deno announces a file in its own. */
+/** Returns the name of an empty test that marks a file's start in a shared isolate, like Deno's own header line. */
 export function announcementOf(file: string): string {
   return `running the tests from ./${file}`;
 }
 
-/** The file that a line announces, if it does. */
+/** Returns the test file whose start this line marks, if any. */
 export function fileStartedBy(line: string): string | undefined {
   return /^running (?:\d+|the) tests? from \.\/(\S+)/.exec(line)?.[1];
 }
@@ -30,7 +30,7 @@ export function countsOf(output: string, succeeded: boolean): Counts {
   };
 }
 
-/** The output of the files in which something failed, and the errors. Without a summary, the last file was cut short. */
+/** Returns the output of the failed files and the errors. If there is no summary, the last file counts as failed. */
 export function failureOf(output: string): string {
   const errorsAt = output.search(/^ ERRORS $/m);
   const files = (errorsAt < 0 ? output : output.slice(0, errorsAt)).split(/^(?=running (?:\d+|the) tests? from )/m);

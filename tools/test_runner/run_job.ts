@@ -19,9 +19,9 @@ export interface JobResult {
   readonly secondsByFile: ReadonlyMap<string, number>;
 }
 
-/** Runs a job with a temporary directory of its own, and then removes that and whatever still uses it. */
+/** Runs a job in its own temporary directory, then kills leftover processes and removes the directory. */
 export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptions): Promise<JobResult> {
-  // The name is short because sockets lie below it; the mode lets tests run programs as another user.
+  // The name is short because Unix socket paths are limited. The mode lets tests run programs as another user.
   const directory = await Deno.makeTempDir({ prefix: "t" }).then(Deno.realPath);
   await Deno.chmod(directory, 0o1777);
   // The output goes to a file: a pipe would stay open for as long as any process that a test left behind.
@@ -85,11 +85,11 @@ function kill(pid: number): void {
   try {
     Deno.kill(pid, "SIGKILL");
   } catch {
-    // It has ended meanwhile.
+    // The process has already exited.
   }
 }
 
-/** A test that was killed has not taken its clusters down, nor ended its other processes. */
+/** Removes the clusters, processes, mounts and files that a killed test left behind. */
 async function cleanUp(directory: string): Promise<void> {
   const found = await run("find", [directory, "-maxdepth", "4", "-name", "slices.json"]);
   for (const path of found.stdout.split("\n").filter((line) => line !== "")) await takeDown(path, directory);
@@ -100,14 +100,14 @@ async function cleanUp(directory: string): Promise<void> {
     for (const path of mountPoints.reverse()) {
       if (path?.startsWith(`${directory}/`) !== true) continue;
       const { code, stderr } = await run("umount", ["--lazy", path]);
-      if (code !== 0) throw new Error(stderr); // Removing the directory would reach into what is mounted.
+      if (code !== 0) throw new Error(stderr); // Removing the directory would delete the mounted files.
     }
   }
   await run("chmod", ["-R", "u+rwX", directory]);
   await Deno.remove(directory, { recursive: true });
 }
 
-/** Only `down` knows a cluster's containers, cgroups and network devices. */
+/** Runs `down --all`, because only it can find a cluster's containers, cgroups and network devices. */
 async function takeDown(slicesPath: string, directory: string): Promise<void> {
   const env = { SAUROPOD_HOME: slicesPath.replace(/\/[^/]+$/, ""), KUBECONFIG: `${directory}/kubeconfig` };
   await run(Deno.execPath(), [...cliFlags, "down", "--all"], { env });
