@@ -1,7 +1,7 @@
 import { brief } from "./byte_pool.ts";
 import { invariant } from "./assert.ts";
 
-/** A spill file: the subset of the platform's `Scratch` that is used here. Methods throw on I/O errors. */
+/** A spill file. It mirrors the platform's `Scratch`, which cores may not import. Methods throw on I/O errors. */
 export interface OverflowFile {
   append(bytes: Uint8Array): number;
   read(offset: number, length: number): Uint8Array;

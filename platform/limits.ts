@@ -2,7 +2,7 @@
 export const maxFrameBytes = 64 * 1024 * 1024;
 /**
  * Frames up to this size are coalesced into one write. A larger one is written separately from its header, which wakes
- * the reader twice. The limit exceeds a Raft leader's largest append (`maxAppendBytes`).
+ * the reader twice. The limit exceeds a full batch of Raft entries (`maxAppendBytes`).
  */
 export const maxCoalescedFrameBytes = 320 * 1024;
 /** The read buffer size of a frame connection. */

@@ -28,7 +28,7 @@ export interface AutoCompactionParts {
  */
 export class AutoCompaction {
   readonly #parts: AutoCompactionParts;
-  /** Samples of the revision over the last retention period, oldest first. */
+  /** Samples of the revision over the last retention period, oldest first: at most `compactionSamples` + 2. */
   #samples: { readonly revision: number; readonly atMs: number }[] = [];
   #leading = false;
   #timer: Timer | null = null;

@@ -13,7 +13,7 @@ export interface DefragmentParts {
 
 /**
  * Reclaims the space that compaction freed. It finishes the pending compaction, rewrites sparse overflow files, and
- * takes a snapshot to truncate the log. As always, the previous snapshot is kept as a fallback.
+ * takes a snapshot to truncate the log. The previous snapshot stays as a fallback until the next one is taken.
  *
  * Unlike etcd's defragmentation it does not block requests, because it works in bounded steps.
  */

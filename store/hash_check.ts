@@ -47,8 +47,8 @@ interface Round {
  * keys at the same revision, and raises the Corrupt alarm for those that disagree with a majority.
  *
  * Each request covers a bounded key range, so that it cannot block the event loop. Each check sends a bounded number of
- * requests, and the next check continues from there. Only committed data is compared, so even a deposed leader's result
- * is valid.
+ * requests, and the next check continues from there. A small store is covered fully by every check. Only committed data
+ * is compared, so even a deposed leader's result is valid.
  */
 export class HashCheck {
   readonly #parts: HashCheckParts;

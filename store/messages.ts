@@ -6,6 +6,7 @@ import { asBytes, asInteger, asText, WireError } from "./wire.ts";
 
 /**
  * The codes of a client's watch messages, `[code, watchId, ...]`. The codes of its other requests are in `protocol.ts`.
+ * An ID identifies a call until its response, and a watch until it ends.
  */
 export const watchCode = { begin: 3, cancel: 4, progress: 5 } as const;
 

@@ -57,7 +57,10 @@ export interface Method<Args extends readonly unknown[], Result> {
   readonly timeoutMs?: number;
 }
 
-/** Selects the member that serves a call. Without a leader, `preferLeader` uses the last member that knew one. */
+/**
+ * Selects the member that serves a call. Without a link to the leader, `leader` waits, `preferLeader` uses a member
+ * that knows a leader, and `leaderOrAny` uses any member.
+ */
 export type Route = "leader" | "preferLeader" | "any" | "leaderOrAny";
 
 /** Encodes a value as one message field, and decodes it. */

@@ -184,7 +184,7 @@ class Session {
     }
     const sink: WatchSink = {
       onCreated: (revision) => this.send(pack([answer.watchCreated, id, revision])),
-      // Delay the event by a few microtasks, so that it shares a write with the response to the put that caused it.
+      // Delay the event a few microtasks, so that the response to its txn goes first, in the same socket write.
       onEvents: (events, revision) =>
         this.send(pack([answer.watchEvents, id, revision, this.#deps.encode(events)]), true),
       onProgress: (revision) => this.send(pack([answer.watchProgress, id, revision])),

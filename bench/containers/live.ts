@@ -11,7 +11,6 @@ import { openPodLoad } from "./pods.ts";
 import { cpuByKind, pidsOf, privateBytes } from "./processes.ts";
 
 /** Options for measuring pod start latency and cost on a full cluster with real containers. */
-
 export interface LiveOptions {
   /** The number of pods started sequentially. Each gives one sample. */
   readonly pods: number;

@@ -13,7 +13,7 @@ import { decodeCommand } from "../wire.ts";
 import { type BackupHeader, BackupWriter } from "./format.ts";
 import { bumpRevision, type RevisionChooser, type SeedState } from "./restore.ts";
 
-/** The result of a read-only inspection of a member's data directory, for disaster recovery. */
+/** Reads a member's data directory without modifying it, so that a new cluster can be started from it. */
 
 export interface MemberHealth {
   /** The reason why the member would refuse to start, or null if it can start. */

@@ -12,7 +12,7 @@ import type {
 import { etcdError } from "./errors.ts";
 import { compareResults, compareTargets, type Input, type Message, sortOrder, sortTargets } from "./messages.ts";
 
-/** Converts a pair to etcd's KeyValue message. */
+/** Converts etcd requests to store requests, and store responses back. It rejects malformed requests as etcd does. */
 
 export function pairMessage(kv: KeyValue): Input<"KeyValue"> {
   return {

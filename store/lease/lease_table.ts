@@ -146,8 +146,9 @@ export class LeaseTable {
   }
 
   /**
-   * Returns checkpoints for up to `limit` long leases that were not renewed or checkpointed within `intervalMs`. As in
-   * etcd, the remaining seconds are rounded up so that a new leader cannot expire them early. Leader only.
+   * Returns checkpoints for up to `limit` leases that were last renewed or checkpointed at least `intervalMs` ago, and
+   * had more than `intervalMs` left then. As in etcd, the remaining seconds are rounded up so that a new leader cannot
+   * expire them early. Leader only.
    */
   dueCheckpoints(nowMs: number, intervalMs: number, limit: number): LeaseCheckpoint[] {
     const due: LeaseCheckpoint[] = [];

@@ -11,7 +11,6 @@ import { becomeFollower } from "./roles.ts";
 import { envelope, type RaftState, setConfiguration } from "./state.ts";
 
 /** Handles an append, heartbeat, commit or snapshot message from the leader. */
-
 export function stepFromLeader(
   state: RaftState,
   message: AppendMessage | HeartbeatMessage | CommitMessage | SnapshotMessage,

@@ -101,7 +101,7 @@ export class Raft {
 
   /**
    * Requests a {@linkcode ReadState}. The request can be lost, so retry it after a timeout.
-   * @return false if there is no leader or it has too many pending reads
+   * @return false if no leader is known, or if this member is the leader and has too many pending reads
    */
   readIndex(context: number): boolean {
     return readIndex(this.#state, context);

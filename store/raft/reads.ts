@@ -8,7 +8,7 @@ import { envelope, followsRule, isQuorum, ownTermCommitted, type RaftState } fro
 
 /**
  * Requests a {@linkcode ReadState}. The request can be lost, so retry it after a timeout.
- * @return false if there is no leader or it has too many pending reads
+ * @return false if no leader is known, or if this member is the leader and has too many pending reads
  */
 export function readIndex(state: RaftState, context: number): boolean {
   if (state.role === "leader") {

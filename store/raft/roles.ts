@@ -3,7 +3,6 @@ import type { MemberId, Term } from "./messages.ts";
 import type { RaftState } from "./state.ts";
 
 /** Reverts to follower in `term`. The transitions to candidate and leader are in campaign.ts. */
-
 export function becomeFollower(state: RaftState, term: Term, leader: MemberId | null): void {
   reset(state, term);
   state.role = "follower";
