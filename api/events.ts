@@ -1,5 +1,5 @@
 /**
- * Maps the field names of core/v1 Events (the storage version) to those of events.k8s.io.
+ * Converts Events between core/v1 (the storage version) and events.k8s.io, which names some fields differently.
  * @see KEP-383; kubernetes pkg/apis/events/v1/conversion.go
  */
 import type { CoreV1Event, EventsV1Event } from "./gen/types.ts";

@@ -1,5 +1,4 @@
 /** The scheduler adds this finalizer when it allocates a ResourceClaim. The controller removes it on deallocation. */
-
 export const allocatedFinalizer = "resource.kubernetes.io/delete-protection";
 /** The largest number of entries in `status.reservedFor`. */
 export const reservationsMax = 256;

@@ -52,7 +52,10 @@ export interface EventRecorderDeps {
   readonly log: Log;
   /** Applies the rate limit per distinct message, as events.k8s.io does. */
   readonly limitsByMessage?: boolean;
-  /** Batches the Events that follow a write within this time. The first after idling is not delayed. Default 0. */
+  /**
+   * Events that follow a write within this time are batched, so that they share a request and an fsync in the store.
+   * The first Event after an idle period is not delayed. Default 0.
+   */
   readonly gatherMs?: number;
   /** Overrides the queue limit, for a component that emits large bursts of Events. */
   readonly queuedEventsMax?: number;

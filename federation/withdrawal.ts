@@ -58,7 +58,7 @@ export class Withdrawal {
     if (binding !== undefined) await this.#bindings.drop(key, binding);
   }
 
-  /** Returns whether to preserve the copies. Also checks the policy, which may have been edited just before. */
+  /** Returns whether to preserve the copies. Also checks the policy, in case it was edited just before the deletion. */
   #preserves(binding: Readonly<ResourceBinding> | undefined, works: readonly Readonly<Work>[]): boolean {
     const policy = binding && this.#hub.policies.get(claimKeyOf(binding) ?? "");
     return [binding, policy, ...works].some((each) => each?.spec.preserveResourcesOnDeletion === true);

@@ -54,7 +54,10 @@ export class PolicyView {
     );
   }
 
-  /** Resolves once `current` is complete. If listing is forbidden, reports that and resolves anyway. */
+  /**
+   * Resolves once `current` is complete. If listing is forbidden, it reports that and resolves, so that Services are
+   * still served.
+   */
   async start(report: (problem: string) => void): Promise<void> {
     const { client, log } = this.#deps;
     this.#policies.start();

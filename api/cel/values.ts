@@ -39,7 +39,7 @@ export class TypeValue {
   }
 }
 
-/** The first of Kubernetes's opaque CEL types, which are accessed only through library functions. */
+/** A quantity. Like Kubernetes's other CEL types, it is opaque and accessed only through library functions. */
 export class QuantityValue {
   readonly quantity: Quantity;
   constructor(quantity: Quantity) {

@@ -7,7 +7,7 @@ export interface StaticToken {
   readonly user: User;
 }
 
-/** Parses a --token-auth-file, whose lines are `token,user,uid,"group1,group2"`. @throws Error */
+/** Parses a --token-auth-file, whose lines are `token,user,uid,"group1,group2"`. @throws Error naming the line */
 export function parseTokenFile(file: string): StaticToken[] {
   return file.split("\n").flatMap((line, at) => {
     if (line.trim() === "" || line.startsWith("#")) return [];

@@ -1,4 +1,4 @@
-/** Returns a field's old value, for transition rules and validation ratcheting (KEP-4008). */
+/** Matches values to their old versions in an update, for transition rules and validation ratcheting (KEP-4008). */
 import { jsonText } from "../../api/codec/json.ts";
 import { equalJson, isRecord } from "../../api/json_value.ts";
 import type { Schema } from "./schema.ts";

@@ -1,4 +1,4 @@
-/** Options for evaluating `x-kubernetes-validations` rules. */
+/** Evaluates the CEL rules in `x-kubernetes-validations`. */
 import { Budget } from "../../api/cel/budget.ts";
 import { evaluate, type Scope, scopeOf } from "../../api/cel/evaluate.ts";
 import { PatternError } from "../../api/cel/patterns.ts";

@@ -54,7 +54,7 @@ interface Group {
   readonly versions: readonly Version[];
 }
 
-/** Returns the groups, sorted by their highest version's group priority and then by name. */
+/** Returns the groups, sorted by the highest group priority among their versions and then by name. */
 function groupsOf(served: Served): Group[] {
   const groups = new Map<string, Version[]>();
   const add = (group: string, version: Version) => {

@@ -1,8 +1,8 @@
 const stages = ["alpha", "beta", ""];
 
 /**
- * Orders versions by preference: GA, beta, alpha, each with higher numbers first, then other names alphabetically. @see
- * apimachinery pkg/version/helpers.go
+ * Orders versions by preference: GA, beta, alpha, each with higher numbers first, then other names alphabetically.
+ * @see apimachinery pkg/version/helpers.go
  */
 export function compareVersions(a: string, b: string): number {
   const left = parse(a);

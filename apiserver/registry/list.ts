@@ -20,8 +20,8 @@ export interface Page {
 }
 
 /**
- * Lists objects at the requested revision, from the cache if it has that state, or else from the store's history. @see
- * COMPATIBILITY in docs: resourceVersion semantics of KEP-2340 and api-concepts
+ * Lists objects at the requested revision, from the cache if it has that state, or else from the store's history.
+ * @see COMPATIBILITY in docs: resourceVersion semantics of KEP-2340 and api-concepts
  */
 export async function list(
   deps: Reading,

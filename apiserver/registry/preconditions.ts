@@ -1,4 +1,4 @@
-/** The UID and resourceVersion that the stored object must have for a write to proceed. */
+/** Checks a write's UID and resourceVersion preconditions against the stored object. */
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import { quote } from "../../api/go_text.ts";
 import type { KubeObject } from "../../api/meta.ts";

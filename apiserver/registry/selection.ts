@@ -64,7 +64,7 @@ function fieldOf(object: CachedObject, field: string): string {
 
 function checkFields({ info, fields: fieldsOf }: StoredResource, fields: FieldSelector): void {
   if (fields.length === 0) return;
-  // Upstream indexes a ReplicaSet's status.replicas but rejects selectors on it.
+  // Upstream computes a ReplicaSet's status.replicas field but rejects selectors on it.
   const own = info === replicaSets ? [] : Object.keys(fieldsOf({}));
   const isPlain = own.length === 0 && hasProtobuf(info);
   for (const { field } of fields) {

@@ -61,6 +61,7 @@ export interface Strategy {
   prepareForStatusUpdate(object: KubeObject, old: KubeObject): void;
   /** The rules of subresources that update one part of the object, by subresource name. */
   readonly views?: Readonly<Record<string, ViewRules>>;
+  /** Like `prepareForStatusUpdate`, for `/approval`. */
   prepareForApproval?(object: KubeObject, old: KubeObject): void;
   validateApproval?(object: KubeObject, old: KubeObject): readonly FieldError[];
   validateCreate(object: KubeObject): readonly FieldError[];

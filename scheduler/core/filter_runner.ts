@@ -37,7 +37,10 @@ export class FilterRunner {
     return this.#firstCode(node) || (this.#amongNominated(node, () => this.#firstCode(node)) ?? 0);
   }
 
-  /** Returns whether only NodeResourcesFit can reject this node, and only for resources that the kernel sums. */
+  /**
+   * Returns whether only NodeResourcesFit can reject this node, whichever pods are on it, and only for resources that
+   * the kernel sums.
+   */
   dependsOnlyOnSums(code: number, node: NodeInfo): boolean {
     // Filters earlier than the rejecting one have already passed the node.
     const rejecting = this.profile.filterOf(code)?.code ?? 0;

@@ -109,7 +109,7 @@ function remedyOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, snapshot: Snapsh
   }) ?? null;
 }
 
-/** Adapts a user plugin's binding hooks. They do I/O, so a rejection fails only that pod and does not disable it. */
+/** Adapts a user plugin's binding hooks. They do I/O, so a rejection fails one pod but does not disable the plugin. */
 export function bindPluginOf(loadedPlugin: LoadedPlugin, onLateFailure: (error: unknown) => void): BindPlugin {
   const call = (point: "permit" | "preBind" | "bind" | "postBind", { pod: { pod }, node }: Binding) =>
     loadedPlugin.ask(point, pod, (it) => Promise.resolve<unknown>(it[point]?.(pod, node)));

@@ -10,7 +10,7 @@ export interface SchedulerNode {
   readonly requested: { readonly cpu: number; readonly memory: number };
 }
 
-/** A non-empty string rejects the pod and gives the reason. Any other value accepts it. */
+/** A non-empty string rejects the pod and gives the reason. Null, undefined or "" accepts it. */
 type Refusal = string | null | undefined | void;
 type Later<T> = T | Promise<T>;
 

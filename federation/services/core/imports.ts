@@ -49,7 +49,7 @@ function isManaged(object: Readonly<KubeObject> | undefined, hubId: string): boo
     (labels[hubLabel] ?? hubId) === hubId;
 }
 
-/** Returns whether another hub or MCS implementation manages the import. User-created ones have no IP and are not. */
+/** Returns whether another hub or MCS implementation manages the import. A user-created import has no IP yet. */
 function isForeign({ serviceImport, derived, hubId }: Importer): boolean {
   if (serviceImport === undefined || isManaged(serviceImport, hubId)) return false;
   const { metadata, spec } = serviceImport;
