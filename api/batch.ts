@@ -1,4 +1,4 @@
-import { brief } from "../base/byte_pool.ts";
+import { shortLivedPool } from "../base/byte_pool.ts";
 import { concatBytes, fromUtf8 } from "../base/bytes.ts";
 import { isRecord } from "../base/json.ts";
 
@@ -68,7 +68,7 @@ export function decodeBatchAnswers(bytes: Uint8Array): BatchAnswer[] {
       contentType: textOf(head["contentType"]),
       retryAfter: textOf(head["retryAfter"]),
       warnings: Array.isArray(warnings) ? warnings.filter((each) => typeof each === "string") : [],
-      body: brief.copy(body),
+      body: shortLivedPool.copy(body),
     };
   });
 }
@@ -81,7 +81,9 @@ interface Part {
 
 function encode(parts: readonly Part[]): Uint8Array<ArrayBuffer> {
   return concatBytes(
-    parts.flatMap(({ head, body }) => [brief.utf8(`${JSON.stringify({ ...head, length: body.length })}\n`), body]),
+    parts.flatMap((
+      { head, body },
+    ) => [shortLivedPool.utf8(`${JSON.stringify({ ...head, length: body.length })}\n`), body]),
   );
 }
 

@@ -3,7 +3,7 @@
 import { isRecord, type Json } from "../base/json.ts";
 import { compareStrings } from "./go_text.ts";
 
-export { isRecord, items, type Json, record, text, texts, whole } from "../base/json.ts";
+export { isRecord, items, type Json, numberOrZero, record, text, texts } from "../base/json.ts";
 
 /** Returns a nested field, as in `dig(pod, "spec", "nodeName")`, or undefined if it is missing. */
 export function dig(value: unknown, ...path: readonly string[]): unknown {

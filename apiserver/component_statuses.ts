@@ -1,5 +1,5 @@
 import { matchesFields, parseFieldSelector } from "../api/fields.ts";
-import { dig, items, type Json, record, text, whole } from "../api/json_value.ts";
+import { dig, items, type Json, numberOrZero, record, text } from "../api/json_value.ts";
 import { matchesSelector, parseSelector } from "../api/labels.ts";
 import { leases } from "../api/resources.ts";
 import { methodNotAllowed, notFound } from "../api/status.ts";
@@ -10,7 +10,7 @@ import type { Objects, Reading } from "./registry/context.ts";
 import { respondValue } from "./registry/output.ts";
 import { parsing } from "./registry/selection.ts";
 import type { ResourceRequest } from "./request_info.ts";
-import { agree } from "./resource_handler.ts";
+import { negotiateResponse } from "./resource_handler.ts";
 import { table } from "./table/table.ts";
 
 type Needs = Objects & Reading & { readonly clock: Clock };
@@ -28,7 +28,7 @@ const printer: Printer = {
 export function handleComponentStatuses(needs: Needs, exchange: Exchange, request: ResourceRequest): Response {
   exchange.warnings.push("v1 ComponentStatus is deprecated in v1.19+");
   if (request.verb === "watch") throw methodNotAllowed(request.info, "watch");
-  const negotiated = agree(exchange);
+  const negotiated = negotiateResponse(exchange);
   const labels = parsing(() => parseSelector(request.query.get("labelSelector") ?? ""));
   const fields = parsing(() => parseFieldSelector(request.query.get("fieldSelector") ?? ""));
   const isWanted = (name: string) =>
@@ -61,6 +61,6 @@ function statusOf(name: string, problem: string): Json {
 /** Returns an error message if the component has no current leader, or else "". */
 function leaderProblem(needs: Needs, lease: string): string {
   const spec = record(dig(needs.strategy(leases).cache.get("kube-system", lease)?.parsed, "spec"));
-  const until = Date.parse(text(spec["renewTime"])) + whole(spec["leaseDurationSeconds"]) * 1000;
+  const until = Date.parse(text(spec["renewTime"])) + numberOrZero(spec["leaseDurationSeconds"]) * 1000;
   return text(spec["holderIdentity"]) !== "" && until > needs.clock.now() ? "" : `no leader holds the Lease ${lease}`;
 }

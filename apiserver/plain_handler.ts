@@ -18,7 +18,7 @@ import type { Exchange } from "./exchange.ts";
 import { type MediaClause, parseAccept } from "./negotiate.ts";
 import { pageNotFound, respondBytes, respondJson } from "./respond.ts";
 import { encodeYaml } from "../api/codec/mod.ts";
-import { agree } from "./resource_handler.ts";
+import { negotiateResponse } from "./resource_handler.ts";
 import { handleHealth, type HealthChecks } from "./health.ts";
 
 export interface PlainDeps {
@@ -155,7 +155,7 @@ function aggregatedVersion({ type, parameters }: MediaClause): "v2" | "v2beta1" 
 
 /** Responds with JSON, or with YAML if the client prefers it. */
 function respondNegotiated(exchange: Exchange, document: Json): Response {
-  const { encoding } = agree(exchange, { shapes: false });
+  const { encoding } = negotiateResponse(exchange, { shapes: false });
   if (encoding === "yaml") return respondBytesWithEtag(exchange, utf8(encodeYaml(document)), "application/yaml");
   return respondWithEtag(exchange, document, "application/json");
 }

@@ -72,7 +72,7 @@ export async function handleResource(
 }
 
 /** Negotiates the response's encoding and form from the Accept header. @throws ApiError 406 */
-export function agree(exchange: Exchange, options: { watch?: boolean; shapes?: boolean } = {}): Negotiated {
+export function negotiateResponse(exchange: Exchange, options: { watch?: boolean; shapes?: boolean } = {}): Negotiated {
   const { info } = exchange;
   const accept = exchange.request.headers.get("accept");
   const isBuiltIn = info.kind !== "resource" || hasProtobuf(info.info);
@@ -153,7 +153,7 @@ function decodeBody(exchange: Exchange, { codec }: Strategy): KubeObject {
 }
 
 async function handleGet(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
-  const negotiated = agree(exchange);
+  const negotiated = negotiateResponse(exchange);
   const { info, cache } = strategy;
   if (isTrue(request.query.get("export"))) {
     throw badRequest("the export parameter, deprecated since v1.14, is no longer supported");
@@ -178,7 +178,7 @@ async function handleGet(registry: ResourceNeeds, exchange: Exchange, request: R
 }
 
 async function handleList(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
-  const negotiated = agree(exchange);
+  const negotiated = negotiateResponse(exchange);
   const selection = selectionOf(strategy.cache.resource, request.query);
   const options = listOptions(request.query, false);
   const page = await list(registry, strategy.cache, namespaceOf(request), selection, options);
@@ -191,7 +191,7 @@ function namespaceOf(request: ResourceRequest): string {
 }
 
 async function handleWatch(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
-  const negotiated = agree(exchange, { watch: true });
+  const negotiated = negotiateResponse(exchange, { watch: true });
   const query = watchQuery(request);
   const options = listOptions(query, true);
   const timeoutSeconds = options.timeoutSeconds > 0 ? options.timeoutSeconds : defaultTimeoutSeconds(registry);
@@ -235,7 +235,7 @@ function defaultTimeoutSeconds(registry: ResourceNeeds): number {
 }
 
 async function handleCreate(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
-  const negotiated = agree(exchange);
+  const negotiated = negotiateResponse(exchange);
   const context = writeContext(exchange);
   const object = decodeBody(exchange, strategy);
   const written = await create(registry, context, strategy, namespaceOf(request), object);
@@ -243,7 +243,7 @@ async function handleCreate(registry: ResourceNeeds, exchange: Exchange, request
 }
 
 async function handleUpdate(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
-  const negotiated = agree(exchange);
+  const negotiated = negotiateResponse(exchange);
   const context = writeContext(exchange);
   const object = decodeBody(exchange, strategy);
   const target = { strategy, namespace: namespaceOf(request), name: request.name, subresource: request.subresource };
@@ -254,7 +254,7 @@ async function handleUpdate(registry: ResourceNeeds, exchange: Exchange, request
 async function handlePatch(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const contentType = exchange.request.headers.get("content-type") ?? "";
   patchTypeOf(contentType, request.info.type);
-  const negotiated = agree(exchange);
+  const negotiated = negotiateResponse(exchange);
   const context = writeContext(exchange);
   const target = { strategy, namespace: namespaceOf(request), name: request.name, subresource: request.subresource };
   const { force, fieldValidation } = writeOptions(exchange);
@@ -266,7 +266,7 @@ async function handlePatch(registry: ResourceNeeds, exchange: Exchange, request:
 }
 
 async function handleDelete(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
-  const negotiated = agree(exchange);
+  const negotiated = negotiateResponse(exchange);
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const options = deleteOptions(exchange.body, contentType, request.query);
   const { user, warnings } = exchange;
@@ -283,7 +283,7 @@ async function handleDeleteCollection(
   request: ResourceRequest,
   strategy: Strategy,
 ) {
-  const negotiated = agree(exchange);
+  const negotiated = negotiateResponse(exchange);
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const options = deleteOptions(exchange.body, contentType, request.query);
   const { user, warnings } = exchange;

@@ -1,6 +1,6 @@
 import type { EndpointSlice, Service } from "../api/gen/types.ts";
 import { endpointSlices, services } from "../api/resources.ts";
-import { isIn, parseIp } from "../base/ip.ts";
+import { isInAnyCidr, parseIp } from "../base/ip.ts";
 import type { Random } from "../platform/mod.ts";
 import type { ServerConfig } from "./config.ts";
 import type { Objects } from "./registry/context.ts";
@@ -14,7 +14,7 @@ export interface ServiceLookup extends Objects {
 
 export function isSimulated({ config: { simulatedCidr } }: ServiceLookup, address: string): boolean {
   const ip = parseIp(address);
-  return simulatedCidr !== undefined && ip !== undefined && isIn(ip, simulatedCidr);
+  return simulatedCidr !== undefined && ip !== undefined && isInAnyCidr(ip, simulatedCidr);
 }
 
 export interface ServiceEndpoint {

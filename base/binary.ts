@@ -1,4 +1,4 @@
-import { brief } from "./byte_pool.ts";
+import { shortLivedPool } from "./byte_pool.ts";
 import { fromUtf8, utf8 } from "./bytes.ts";
 
 /**
@@ -13,7 +13,7 @@ export class ByteWriter {
 
   constructor(capacity = 256, littleEndian = false) {
     this.#littleEndian = littleEndian;
-    this.#bytes = brief.take(capacity);
+    this.#bytes = shortLivedPool.take(capacity);
     this.#view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset, capacity);
   }
 

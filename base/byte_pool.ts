@@ -49,4 +49,4 @@ export class BytePool {
 }
 
 /** The pool for short-lived data, such as a request or a message. */
-export const brief: BytePool = new BytePool();
+export const shortLivedPool: BytePool = new BytePool();

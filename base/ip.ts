@@ -95,7 +95,7 @@ export function containsIp(net: CidrValue, ip: IpValue): boolean {
 }
 
 /** Whether `ip` is in any of the CIDR ranges. */
-export function isIn(ip: IpValue, ...ranges: readonly string[]): boolean {
+export function isInAnyCidr(ip: IpValue, ...ranges: readonly string[]): boolean {
   return ranges.some((range) => {
     const net = parseCidr(range);
     return net !== undefined && containsIp(net, ip);

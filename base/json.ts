@@ -23,7 +23,7 @@ export function texts(value: unknown): string[] {
   return items(value).filter((item): item is string => typeof item === "string");
 }
 
-export function whole(value: unknown): number {
+export function numberOrZero(value: unknown): number {
   return typeof value === "number" ? value : 0;
 }
 

@@ -1,4 +1,4 @@
-import { brief } from "./byte_pool.ts";
+import { shortLivedPool } from "./byte_pool.ts";
 import { invariant } from "./assert.ts";
 
 /** A spill file. It mirrors the platform's `Scratch`, which cores may not import. Methods throw on I/O errors. */
@@ -52,7 +52,7 @@ export class OverflowRef {
     invariant(part !== null, "a place is read before it is released");
     const { file, written, buffer } = part;
     if (this.#offset < written) return file.read(this.#offset, this.length);
-    return brief.copy(buffer.subarray(this.#offset - written, this.#offset - written + this.length));
+    return shortLivedPool.copy(buffer.subarray(this.#offset - written, this.#offset - written + this.length));
   }
 
   /** Frees the value. It must not be read afterwards. */

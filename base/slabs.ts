@@ -1,4 +1,4 @@
-import { brief } from "./byte_pool.ts";
+import { shortLivedPool } from "./byte_pool.ts";
 import { invariant } from "./assert.ts";
 
 /** Slab sizes double within a size class, from the first to the largest, so that few values need little memory. */
@@ -50,7 +50,7 @@ export class SlabRef {
 
   /** Returns a copy of the value, which stays valid after its cell is reused. */
   read(): Uint8Array {
-    return brief.copy(this.view());
+    return shortLivedPool.copy(this.view());
   }
 
   /** Returns the value without copying. The view is valid until `release`. */

@@ -2,7 +2,7 @@ import type { ConfigMap } from "../api/gen/types.ts";
 import { configMaps } from "../api/resources.ts";
 import { apiRegisters } from "../experiments/api_registers.ts";
 import { Breaker } from "../experiments/breaker.ts";
-import { gapAfter, isAckedWrite, strikeUnderLoad } from "../experiments/strikes.ts";
+import { gapAfter, injectFaultsUnderLoad, isAckedWrite } from "../experiments/strikes.ts";
 import { Latency, type Summary } from "./histograms.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine, type Machine } from "./machine.ts";
@@ -48,7 +48,7 @@ export async function benchFailover(options: FailoverOptions): Promise<FailoverR
   const breaker = new Breaker(cluster.spec, cluster.platform);
   const namespace = "default";
   let written = 0;
-  const { operations, faults } = await strikeUnderLoad(
+  const { operations, faults } = await injectFaultsUnderLoad(
     {
       clients: [apiRegisters(cluster.client, namespace)],
       inject: (scenario, draw, signal) => breaker.inject(scenario, null, draw, signal),

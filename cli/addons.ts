@@ -1,5 +1,5 @@
 import { managedByLabel, type Manifest } from "../addons/common/mod.ts";
-import { dig, items, whole } from "../api/json_value.ts";
+import { dig, items, numberOrZero } from "../api/json_value.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { isNotFound } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
@@ -125,8 +125,12 @@ function unreadyReason(object: KubeObject | null): string | null {
   if (object === null) return "is missing";
   if (object.metadata?.deletionTimestamp !== undefined) return "is being deleted";
   const status = dig(object, "status");
-  if (object.kind === "Deployment") return whole(dig(status, "readyReplicas")) > 0 ? null : "has no pod that is ready";
-  if (object.kind === "DaemonSet") return whole(dig(status, "numberReady")) > 0 ? null : "has no pod that is ready";
+  if (object.kind === "Deployment") {
+    return numberOrZero(dig(status, "readyReplicas")) > 0 ? null : "has no pod that is ready";
+  }
+  if (object.kind === "DaemonSet") {
+    return numberOrZero(dig(status, "numberReady")) > 0 ? null : "has no pod that is ready";
+  }
   if (object.kind === "APIService") {
     return items(dig(status, "conditions")).some((each) => dig(each, "status") === "True") ? null : "is not available";
   }

@@ -11,7 +11,7 @@ import { toolPlatform } from "../cluster/host/access/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { hasUserContext } from "../cluster/operations/lifecycle/mod.ts";
 import { megabytes, note, ok } from "./output.ts";
-import { told } from "./snapshot.ts";
+import { withCliErrors } from "./snapshot.ts";
 import { fetchImages, onInterrupt, show } from "./up.ts";
 
 /** Implements `cluster backup`, which saves a whole cluster to one file and restores it. */
@@ -21,7 +21,7 @@ export async function save({ name }: ClusterSpec, file: string, withImages: bool
   let draft: string | undefined;
   const disarm = onInterrupt(async () => draft === undefined ? undefined : await Deno.remove(draft).catch(() => {}));
   const request = { name, path, withImages, onWarning: note, onDraft: (each: string) => draft = each };
-  const { images } = await told(() => saveCluster(request, toolPlatform())).finally(disarm);
+  const { images } = await withCliErrors(() => saveCluster(request, toolPlatform())).finally(disarm);
   const { size } = await Deno.stat(path);
   const about = images.length === 0 ? "" : `, ${withImages ? "with" : "without"} its ${images.length} images`;
   ok(`Saved cluster "${name}" to ${path} (${size < 1e6 ? `${Math.ceil(size / 1e3)} kB` : megabytes(size)}${about})`);
@@ -36,7 +36,7 @@ export async function restore(
   const platform = toolPlatform();
   if (!await mayExist(file)) throw usageError(`There is no file ${file}`);
   const backup = verifyBackup(absolute(file));
-  const restored = await told(() =>
+  const restored = await withCliErrors(() =>
     restoreCluster(backup, {
       name: name ?? backup.spec.name,
       replace,

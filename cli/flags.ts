@@ -1,6 +1,6 @@
 import { dashed, numberBetween, unwrapped } from "../base/values/mod.ts";
 import { defaultWaitMs } from "../cluster/system/mod.ts";
-import type { StoreRequest } from "../cluster/host/store/mod.ts";
+import type { StoreFlags } from "../cluster/host/store/mod.ts";
 import type { Flag, Flags } from "../cluster/model/mod.ts";
 import { duration, objectName, path } from "../cluster/options/mod.ts";
 
@@ -79,12 +79,12 @@ export function withVariables<const F extends Flags>(flags: F): F {
 }
 
 /** Picks the values of {@linkcode storeFlags} from the parsed flags. */
-export function storeRequest(given: StoreRequest): StoreRequest {
+export function storeRequest(given: StoreFlags): StoreFlags {
   const { autoCompactionMode, autoCompactionRetention, quotaBackendBytes, corruptCheckTime } = given;
   return { autoCompactionMode, autoCompactionRetention, quotaBackendBytes, corruptCheckTime };
 }
 
-export { duration, image, names, objectName, path, port, share, wholeNumber } from "../cluster/options/mod.ts";
+export { duration, image, names, objectName, parseFraction, path, port, wholeNumber } from "../cluster/options/mod.ts";
 
 export function atMost(limit: number): (text: string) => number {
   return (text) => numberBetween(text, 1, limit);

@@ -1,6 +1,6 @@
 import { Argument as Positional, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { omitUndefined } from "../base/objects.ts";
-import { dashed, parted, ValueError, withPlainDashes } from "../base/values/mod.ts";
+import { dashed, splitAtNoBreakSpaces, ValueError, withPlainDashes } from "../base/values/mod.ts";
 import type { Flag, Flags, Sources } from "../cluster/model/mod.ts";
 import { DiskError } from "../platform/mod.ts";
 import {
@@ -100,7 +100,7 @@ function repairPastedArgs(args: readonly string[], verbs: readonly (Verb | VerbG
   if (verbs.some((each) => each.name === args[0] && "passesThrough" in each && each.passesThrough)) return [...args];
   const end = args.indexOf("--");
   const own = end < 0 ? args : args.slice(0, end);
-  return [...own.flatMap(parted).map(withPlainDashes), ...args.slice(own.length)];
+  return [...own.flatMap(splitAtNoBreakSpaces).map(withPlainDashes), ...args.slice(own.length)];
 }
 
 /** Converts a ValueError to commander's error type, so that the message names the flag. */

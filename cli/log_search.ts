@@ -1,5 +1,5 @@
 import { logsPath } from "../addons/logging/mod.ts";
-import { dig, items, type Json, record, text, whole } from "../api/json_value.ts";
+import { dig, items, type Json, numberOrZero, record, text } from "../api/json_value.ts";
 import { utf8 } from "../base/bytes.ts";
 import type { Transport } from "../client/mod.ts";
 import { adminTransport, toolPlatform } from "../cluster/host/access/mod.ts";
@@ -56,7 +56,7 @@ export async function searchLogs(spec: ClusterSpec, options: LogSearch): Promise
       found.hits.forEach(show);
       last = found.hits.length < pageSize
         ? Math.min(until, found.last)
-        : whole(items(dig(found.hits.at(-1), "sort"))[0]);
+        : numberOrZero(items(dig(found.hits.at(-1), "sort"))[0]);
       isUnavailable = false;
       if (last < found.last) continue;
     } catch (error) {
@@ -94,7 +94,7 @@ async function search(transport: Transport, request: Json): Promise<{ hits: read
   if (dig(answer, "timed_out") === true) {
     note("The search took too long, so lines may be missing: narrow it with --since");
   }
-  return { hits: items(dig(answer, "hits", "hits")), last: whole(dig(answer, "max_seq_no")) };
+  return { hits: items(dig(answer, "hits", "hits")), last: numberOrZero(dig(answer, "max_seq_no")) };
 }
 
 function lineOf(source: Json, output: LogSearch["output"]): string {

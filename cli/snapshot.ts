@@ -36,7 +36,7 @@ export async function snapshotSave(spec: ClusterSpec, file: string, output: Outp
   const path = absolute(file);
   await requireOutsideCluster(path, spec.name);
   const target = { path, clusterId: spec.clusterId, note: addressNote(spec) };
-  const summary = await told(() =>
+  const summary = await withCliErrors(() =>
     withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform))
   );
   if (output === "json") print(json(path, summary));
@@ -45,7 +45,7 @@ export async function snapshotSave(spec: ClusterSpec, file: string, output: Outp
 
 export async function snapshotStatus(file: string, output: Output): Promise<void> {
   const path = absolute(file);
-  const summary = await told(() => readBackup(toolPlatform().disk, path));
+  const summary = await withCliErrors(() => readBackup(toolPlatform().disk, path));
   if (output === "json") return print(json(path, summary));
   print([
     `file       ${path}, ${summary.fileBytes} bytes, whole`,
@@ -62,10 +62,10 @@ export async function snapshotRestore(file: string, options: UpOptions): Promise
   const platform = toolPlatform();
   const path = absolute(file);
   // Validate the file first, so that an invalid one leaves nothing behind.
-  await told(() => readBackup(platform.disk, path));
+  await withCliErrors(() => readBackup(platform.disk, path));
   let restored: RestoredStore | undefined;
   const seed = (spec: ClusterSpec) =>
-    told(async () => {
+    withCliErrors(async () => {
       await requireDecryptable(spec, path, platform);
       restored = await readRestoredStore({ path, directory: null }, spec, platform);
       await seedMembers(dataDirectory(spec.name), spec, restored, platform);
@@ -86,15 +86,15 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
       hint: `deno task cluster stop --name ${spec.name}`,
     });
   }
-  const { clusterId } = await told(() => readBackup(platform.disk, path));
+  const { clusterId } = await withCliErrors(() => readBackup(platform.disk, path));
   await requireOthersStopped(spec, platform);
   await stopProcesses(spec.name, platform); // A killed supervisor may have left members running.
   await finishExchange(spec.name, platform);
-  await told(() => requireDecryptable(spec, path, platform));
+  await withCliErrors(() => requireDecryptable(spec, path, platform));
   const root = dataDirectory(spec.name);
   const saved = { path, directory: clusterId === spec.clusterId ? root : null };
-  const restored = await told(() => readRestoredStore(saved, spec, platform));
-  const former = await told(() => reseedStore(platform.disk, root, restored.state));
+  const restored = await withCliErrors(() => readRestoredStore(saved, spec, platform));
+  const former = await withCliErrors(() => reseedStore(platform.disk, root, restored.state));
   for (const directory of former) await platform.disk.remove(directory, { recursive: true });
   await complete(spec, restored);
   announce(restored);
@@ -130,7 +130,7 @@ function json(file: string, summary: BackupSummary): string {
 }
 
 /** Runs `work`, and turns errors that a user can act on into messages without a stack. */
-export async function told<T>(work: () => Promise<T>): Promise<T> {
+export async function withCliErrors<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

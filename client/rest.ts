@@ -1,5 +1,5 @@
 import { withoutNulls } from "../api/nulls.ts";
-import { brief } from "../base/byte_pool.ts";
+import { shortLivedPool } from "../base/byte_pool.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { apiVersionOf, pathOf, pods, type ResourceInfo } from "../api/resources.ts";
 import { wholeBody } from "../platform/bytes_response.ts";
@@ -68,7 +68,9 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
     if (init.body !== undefined) {
       const contentType = init.contentType ?? (options.encoding === "msgpack" ? msgpackType : jsonType);
       headers["content-type"] = contentType;
-      body = contentType === msgpackType ? (await msgpack()).encode(init.body) : brief.utf8(JSON.stringify(init.body));
+      body = contentType === msgpackType
+        ? (await msgpack()).encode(init.body)
+        : shortLivedPool.utf8(JSON.stringify(init.body));
     }
     const response = await transport(path, {
       method,

@@ -2,7 +2,7 @@ import type { Node } from "../api/gen/types.ts";
 import { must } from "../base/assert.ts";
 import { parseCidr } from "../base/ip.ts";
 import { decide } from "./core/action.ts";
-import { allocateRanges, rangesOf } from "./core/node_ranges.ts";
+import { allocateRanges, podCidrsOf } from "./core/node_ranges.ts";
 import { inBatches } from "./execute.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
@@ -22,7 +22,7 @@ export interface NodeRanges {
 export function nodeRangeController({ nodes }: Informers, { cidr, exceptAnnotation = "" }: NodeRanges): Controller {
   const pool = must(parseCidr(cidr), `not a range of addresses: ${cidr}`);
   const waits = (node: Readonly<Node>) =>
-    rangesOf(node).length === 0 && node.metadata?.annotations?.[exceptAnnotation] === undefined;
+    podCidrsOf(node).length === 0 && node.metadata?.annotations?.[exceptAnnotation] === undefined;
   return {
     name: "node-ipam",
     queueName: "cidrallocator_node",

@@ -1,5 +1,5 @@
 import type { Pod } from "../api/gen/types.ts";
-import { dig, text, whole } from "../api/json_value.ts";
+import { dig, numberOrZero, text } from "../api/json_value.ts";
 import { controllerOf } from "../api/pods.ts";
 import { pathOf } from "../api/resources.ts";
 import type { RestClient } from "../client/mod.ts";
@@ -50,7 +50,7 @@ export async function scalesOf(
       throw new Error(`Cannot read the scale of ${info.resource} ${owner.name}: ${text(dig(scale, "message"))}`);
     }
     if (dig(scale, "metadata", "uid") !== owner.uid) continue;
-    scales.set(owner.uid, { by: owner.uid, replicas: whole(dig(scale, "spec", "replicas")) });
+    scales.set(owner.uid, { by: owner.uid, replicas: numberOrZero(dig(scale, "spec", "replicas")) });
   }
   return scales;
 }

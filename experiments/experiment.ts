@@ -6,7 +6,7 @@ import type { Recording } from "./analysis.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
 import type { LoadRecord } from "./load.ts";
-import { strikeUnderLoad } from "./strikes.ts";
+import { injectFaultsUnderLoad } from "./strikes.ts";
 import type { Subject } from "./subject.ts";
 import { startWatcher, type Watcher } from "./watchers.ts";
 
@@ -38,7 +38,7 @@ export async function runExperiment(
     watchers = watching.map((each) => startWatcher(each, platform));
     probes = await subject.probes(config.scenario);
     const pace = { perSecond: config.rate };
-    const { faults, operations, shed } = await strikeUnderLoad(subject, { ...config, pace }, platform);
+    const { faults, operations, shed } = await injectFaultsUnderLoad(subject, { ...config, pace }, platform);
     await probes?.stop();
     const acknowledged = operations.map((each) => each.resourceVersion ?? "").reduce(latest, watching[0]?.from ?? "");
     // Only watchers learn the versions of API deletes and of writes with an unknown outcome.

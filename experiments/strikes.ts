@@ -29,7 +29,7 @@ export interface Strikes {
 }
 
 /** Repeatedly injects faults into `subject` under load. All leader failover measurements use this function. */
-export async function strikeUnderLoad(
+export async function injectFaultsUnderLoad(
   subject: Pick<Subject, "clients" | "doubted" | "inject" | "awaitRecovery">,
   config: StrikesConfig,
   platform: Pick<Platform, "clock" | "timers">,

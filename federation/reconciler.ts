@@ -4,7 +4,7 @@ import { utf8 } from "../base/bytes.ts";
 import { crc32c } from "../base/crc32c.ts";
 import { referenceTo } from "../client/mod.ts";
 import { BindingWriter, type Bound } from "./binding_writer.ts";
-import { bindingOf, placesNothing, recall, settingsOf } from "./core/binding.ts";
+import { bindingOf, placesNothing, recoverBindingSpec, settingsOf } from "./core/binding.ts";
 import { termsOf } from "./core/choose.ts";
 import { mobilityOf, replicasOf } from "./core/kinds.ts";
 import { isContainer, splitTemplateKey } from "./core/names.ts";
@@ -100,7 +100,7 @@ export class TemplateReconciler {
     const { key, kind, template, policy, binding: existing } = subject;
     const { bindings, members, recorder } = this.#hub;
     const works = [...subject.works.values()].filter(({ spec }) => spec.removing !== true);
-    const previous = recall(existing?.spec, works, policy?.spec);
+    const previous = recoverBindingSpec(existing?.spec, works, policy?.spec);
     const decision = policy && this.#decide(subject, policy, previous);
     const wanted = bindingOf({
       kind,

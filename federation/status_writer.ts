@@ -1,6 +1,6 @@
 /** Writes what the members report into a binding and its template. */
 import type { Deployment, ReplicaSet } from "../api/gen/types.ts";
-import { equalJson, type Json, whole } from "../api/json_value.ts";
+import { equalJson, type Json, numberOrZero } from "../api/json_value.ts";
 import { controllerOf } from "../api/pods.ts";
 import { deployments, replicaSets } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
@@ -83,7 +83,9 @@ export class StatusWriter {
       });
     }
     const isObserved = status["observedGeneration"] === generation;
-    const ready = isObserved ? Math.min(whole(status["updatedReplicas"]), whole(status["readyReplicas"])) : 0;
+    const ready = isObserved
+      ? Math.min(numberOrZero(status["updatedReplicas"]), numberOrZero(status["readyReplicas"]))
+      : 0;
     const summed = { observedGeneration: summary.metadata?.generation ?? 0, replicas: ready, readyReplicas: ready };
     if (!includesFields(summary.status, summed)) {
       await client.update(replicaSets, { ...summary, status: summed }, "status");

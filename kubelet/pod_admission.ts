@@ -6,7 +6,7 @@ import type { Pressure } from "./core/eviction/thresholds.ts";
 import { victimsFor } from "./core/preemption.ts";
 import type { PodFailure } from "./core/types.ts";
 
-export interface Receiver<T extends Readonly<Pod>> {
+export interface AdmissionContext<T extends Readonly<Pod>> {
   readonly node: Readonly<Node>;
   readonly pressures: readonly Pressure[];
   /** The other pods, which run or have been admitted. */
@@ -26,7 +26,7 @@ const preempted: PodFailure = {
  */
 export function receivePod<T extends Readonly<Pod>>(
   pod: T,
-  { node, pressures, others, evict }: Receiver<T>,
+  { node, pressures, others, evict }: AdmissionContext<T>,
 ): Rejection | null {
   const refusal = refuseUnderPressure(pod, pressures) ?? admit(pod, others, node);
   if (refusal?.reason.startsWith("OutOf") !== true || !isCriticalPod(pod)) return refusal;

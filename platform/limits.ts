@@ -25,7 +25,7 @@ export const idleConnectionMs = 90_000;
 /** How long an idle HTTP/2 connection stays open after GOAWAY, so that requests in flight are not lost. */
 export const goAwayMs = 1000;
 /** The most retries of a request that a draining server did not process. */
-export const maxSentAway = 4;
+export const maxUnprocessedRetries = 4;
 /** The timeout for a short body that is buffered before its handler runs; kube-apiserver's --request-timeout. */
 export const gatheredBodyMs = 60_000;
 /** The unread bytes at which an upgraded connection applies backpressure. */

@@ -18,7 +18,7 @@ export function createWrongRaft(bug: CoreBug, config: RaftConfig): RaftCore {
 }
 
 /** Returns a wrapper that delegates every method to `core`, for buggy variants to override. */
-export function passing(core: RaftCore): RaftCore {
+export function delegateTo(core: RaftCore): RaftCore {
   return {
     status: () => core.status(),
     termAt: (index) => core.termAt(index),
@@ -48,7 +48,7 @@ export function passing(core: RaftCore): RaftCore {
 function withUnconfirmedReads(core: RaftCore): RaftCore {
   let reads: ReadState[] = [];
   return {
-    ...passing(core),
+    ...delegateTo(core),
     readIndex(context) {
       const { role, committed } = core.status();
       if (role !== "leader") return core.readIndex(context);
@@ -70,7 +70,7 @@ function withUnconfirmedReads(core: RaftCore): RaftCore {
  */
 function withFakeHeartbeats(core: RaftCore, self: MemberId): RaftCore {
   return {
-    ...passing(core),
+    ...delegateTo(core),
     tick() {
       const { role, term, configuration } = core.status();
       if (role === "leader") {

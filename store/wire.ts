@@ -1,4 +1,4 @@
-import { brief } from "../base/byte_pool.ts";
+import { shortLivedPool } from "../base/byte_pool.ts";
 import { Decoder, Encoder } from "@msgpack/msgpack";
 import type { Command } from "./mvcc/command.ts";
 import type {
@@ -33,7 +33,7 @@ const encoder = new Encoder({ maxDepth: 1_000 });
 const decoder = new Decoder();
 
 export function pack(value: unknown): Uint8Array {
-  return brief.copy(encoder.encodeSharedRef(value));
+  return shortLivedPool.copy(encoder.encodeSharedRef(value));
 }
 
 /** Throws WireError unless `bytes` is one msgpack array. */

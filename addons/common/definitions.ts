@@ -39,12 +39,12 @@ export function integer(minimum: number, maximum = 2 ** 31 - 1): Schema {
   return { type: "integer", format: "int32", minimum, maximum };
 }
 
-export function usually(value: unknown, schema: Schema): Schema {
+export function withDefault(value: unknown, schema: Schema): Schema {
   return { ...schema, default: value };
 }
 
 /** Adds the description that `kubectl explain` shows. */
-export function about(description: string, schema: Schema): Schema {
+export function withDescription(description: string, schema: Schema): Schema {
   return { ...schema, description };
 }
 

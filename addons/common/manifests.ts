@@ -61,7 +61,7 @@ export function extensionAccount(name: string, rules: PolicyRule[]): Manifest[] 
 }
 
 /** Builds a ClusterRole that is aggregated into the default `role`, and thus into more privileged ones. */
-export function partOfRole(role: "view" | "edit", name: string, rules: PolicyRule[]): Manifest {
+export function aggregatedRole(role: "view" | "edit", name: string, rules: PolicyRule[]): Manifest {
   return manifest(kinds.clusterRoles, { name, labels: { [`${rbac}/aggregate-to-${role}`]: "true" } }, { rules });
 }
 

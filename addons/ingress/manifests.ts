@@ -37,9 +37,9 @@ export function ingressObjects(defaultCertificate: KeyPair): common.Manifest[] {
         { ...rule("get list watch update", "coordination.k8s.io", "leases"), resourceNames: [name] },
       ],
     }),
-    common.partOfRole("view", "system:gateway-view", [rule("get list watch", group, usersKinds)]),
+    common.aggregatedRole("view", "system:gateway-view", [rule("get list watch", group, usersKinds)]),
     // Gateways are excluded, because each consumes an address that no namespace quota counts.
-    common.partOfRole("edit", "system:gateway-edit", [
+    common.aggregatedRole("edit", "system:gateway-edit", [
       rule("create update patch delete deletecollection", group, "httproutes grpcroutes referencegrants"),
     ]),
     common.tlsSecret(ingressHome.secret, defaultCertificate),

@@ -16,7 +16,7 @@ export const testLookup: GatewayLookup = {
   nowMs: 0,
 };
 
-export interface IngressWishes {
+export interface IngressOptions {
   readonly host?: string;
   /** The path. A leading `=` makes it an exact match. */
   readonly path?: string;
@@ -28,7 +28,7 @@ export interface IngressWishes {
   readonly spec?: Ingress["spec"];
 }
 
-export function ingress(name: string, wishes: IngressWishes = {}): Ingress {
+export function ingress(name: string, wishes: IngressOptions = {}): Ingress {
   const { host = "", path = "/", service = name, port = 80 } = wishes;
   const annotations = Object.entries(wishes.annotations ?? {}).map((
     [key, it],

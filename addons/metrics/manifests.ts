@@ -22,7 +22,7 @@ export function metricsObjects(serving: KeyPair): common.Manifest[] {
   const { port, secret, certificateDirectory } = metricsServer;
   return [
     ...common.extensionAccount(name, [rule("list watch", "", "nodes pods"), rule("get", "", "nodes/metrics")]),
-    common.partOfRole("view", "system:aggregated-metrics-reader", [
+    common.aggregatedRole("view", "system:aggregated-metrics-reader", [
       rule("get list", "metrics.k8s.io", "nodes pods nodes/history pods/history"),
     ]),
     common.tlsSecret(secret, serving),

@@ -15,7 +15,7 @@ export interface MetricsView {
 }
 
 /** A parsed request. Path parts that are absent are "". */
-export interface Question {
+export interface MetricsRequest {
   readonly group: string;
   readonly version: string;
   readonly namespace: string;

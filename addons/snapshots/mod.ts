@@ -1,8 +1,17 @@
 /** The snapshot CRDs and a class for local volumes. There is no pod: the controller manager does the work. */
 import * as api from "../../api/snapshots.ts";
 import { localProvisioner } from "../../api/volume_binding.ts";
-import { type Manifest, manifest, partOfRole, rule } from "../common/manifests.ts";
-import { about, type Check, definer, object, oneOf, type Schema, string, text } from "../common/definitions.ts";
+import { aggregatedRole, type Manifest, manifest, rule } from "../common/manifests.ts";
+import {
+  type Check,
+  definer,
+  object,
+  oneOf,
+  type Schema,
+  string,
+  text,
+  withDescription,
+} from "../common/definitions.ts";
 
 export function snapshotObjects(): Manifest[] {
   const state = { ReadyToUse: ".status.readyToUse" };
@@ -26,10 +35,10 @@ export function snapshotObjects(): Manifest[] {
       SnapshotContent: ".status.boundVolumeSnapshotContentName",
       CreationTime: ".status.creationTime",
     }),
-    partOfRole("view", "system:sauropod:snapshots-view", [
+    aggregatedRole("view", "system:sauropod:snapshots-view", [
       rule("get list watch", api.snapshotGroup, "volumesnapshots"),
     ]),
-    partOfRole("edit", "system:sauropod:snapshots-edit", [
+    aggregatedRole("edit", "system:sauropod:snapshots-edit", [
       rule("create delete deletecollection patch update", api.snapshotGroup, "volumesnapshots"),
     ]),
     manifest(api.volumeSnapshotClasses, { name: "standard", annotations: { [api.defaultSnapshotClassMark]: "true" } }, {
@@ -41,10 +50,13 @@ export function snapshotObjects(): Manifest[] {
 
 const time: Schema = { type: "string", format: "date-time" };
 const count: Schema = { type: "integer", format: "int64", minimum: 0 };
-const policy = about("Whether the driver's snapshot is deleted with the VolumeSnapshot.", oneOf("Delete", "Retain"));
+const policy = withDescription(
+  "Whether the driver's snapshot is deleted with the VolumeSnapshot.",
+  oneOf("Delete", "Retain"),
+);
 const progress = {
-  readyToUse: about("Whether a volume can be made from it.", { type: "boolean" }),
-  error: about("The latest failure. It is removed after a success.", object({ message: string, time })),
+  readyToUse: withDescription("Whether a volume can be made from it.", { type: "boolean" }),
+  error: withDescription("The latest failure. It is removed after a success.", object({ message: string, time })),
 };
 
 function staysOnceSet(field: string): Check {
@@ -61,8 +73,8 @@ function source(toTake: string, existing: string): Schema {
   ];
   return object(
     {
-      [toTake]: about("What a new snapshot is taken of.", text(4096)),
-      [existing]: about("A snapshot that exists already.", text(4096)),
+      [toTake]: withDescription("What a new snapshot is taken of.", text(4096)),
+      [existing]: withDescription("A snapshot that exists already.", text(4096)),
     },
     one,
     staysOnceSet(toTake),
@@ -70,7 +82,7 @@ function source(toTake: string, existing: string): Schema {
   );
 }
 
-const snapshotClass = about(
+const snapshotClass = withDescription(
   "Which driver takes snapshots, and how.",
   object({
     "driver!": string,
@@ -79,24 +91,24 @@ const snapshotClass = about(
   }),
 );
 
-const snapshot = about(
+const snapshot = withDescription(
   "A copy of a claim's volume at one time. A new claim can name it as its dataSource.",
   object({
     "spec!": object({
       "source!": source("persistentVolumeClaimName", "volumeSnapshotContentName"),
-      volumeSnapshotClassName: about("When absent, the default class of the volume's driver.", text(253)),
+      volumeSnapshotClassName: withDescription("When absent, the default class of the volume's driver.", text(253)),
     }),
     status: object({
       ...progress,
       boundVolumeSnapshotContentName: string,
       creationTime: time,
-      restoreSize: about("The least that a claim must ask for.", { "x-kubernetes-int-or-string": true }),
+      restoreSize: withDescription("The least that a claim must ask for.", { "x-kubernetes-int-or-string": true }),
       volumeGroupSnapshotName: string,
     }),
   }),
 );
 
-const content = about(
+const content = withDescription(
   "A driver's snapshot, and the VolumeSnapshot that it belongs to.",
   object({
     "spec!": object({
@@ -118,8 +130,8 @@ const content = about(
     status: object({
       ...progress,
       snapshotHandle: string,
-      creationTime: about("Nanoseconds since 1970.", count),
-      restoreSize: about("Bytes.", count),
+      creationTime: withDescription("Nanoseconds since 1970.", count),
+      restoreSize: withDescription("Bytes.", count),
       volumeGroupSnapshotHandle: string,
     }),
   }),

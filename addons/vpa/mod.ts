@@ -1,8 +1,8 @@
 /** The CRDs of autoscaling.k8s.io/v1. The recommender runs in the controller manager. */
 import { clusterRoleBindings, clusterRoles } from "../../api/resources.ts";
 import { recommenderRole, usageCheckpoints, verticalAutoscalers } from "../../api/vertical_autoscalers.ts";
-import { type Manifest, manifest, partOfRole, rule } from "../common/manifests.ts";
-import { about, definer, integer, list, object, oneOf, string } from "../common/definitions.ts";
+import { aggregatedRole, type Manifest, manifest, rule } from "../common/manifests.ts";
+import { definer, integer, list, object, oneOf, string, withDescription } from "../common/definitions.ts";
 
 const definition = definer("https://github.com/kubernetes/kubernetes/pull/63797");
 const containersMax = 1_000;
@@ -15,7 +15,7 @@ const amounts = { type: "object", additionalProperties: quantity };
 const resourceNames = list(oneOf("cpu", "memory"), 2);
 
 const policy = object({
-  "containerName!": about("A container's name, or * for all others.", string),
+  "containerName!": withDescription("A container's name, or * for all others.", string),
   mode: oneOf("Auto", "Off"),
   minAllowed: amounts,
   maxAllowed: amounts,
@@ -44,12 +44,12 @@ const condition = object({
 
 const autoscaler = object({
   "spec!": object({
-    "targetRef!": about(
+    "targetRef!": withDescription(
       "The workload whose pods are measured.",
       object({ apiVersion: string, "kind!": string, "name!": string }),
     ),
     resourcePolicy: object({ containerPolicies: list(policy, containersMax) }),
-    updatePolicy: about("For an updater, which this add-on does not have: it changes no pod.", updatePolicy),
+    updatePolicy: withDescription("For an updater, which this add-on does not have: it changes no pod.", updatePolicy),
     recommenders: list(object({ "name!": string }), 1),
   }),
   status: object({
@@ -88,10 +88,10 @@ export function vpaObjects(): Manifest[] {
       roleRef: { apiGroup, kind: "ClusterRole", ...role },
       subjects: [{ apiGroup, kind: "User", name: "system:kube-controller-manager" }],
     }),
-    partOfRole("view", "system:vpa-reader", [rule("get list watch", group, resource)]),
-    partOfRole("edit", "system:vpa-writer", [rule("create delete deletecollection patch update", group, resource)]),
-    definition(usageCheckpoints, about("What one container of an autoscaler has used.", checkpoint), {}),
-    definition(verticalAutoscalers, about("What a workload's containers should request.", autoscaler), {
+    aggregatedRole("view", "system:vpa-reader", [rule("get list watch", group, resource)]),
+    aggregatedRole("edit", "system:vpa-writer", [rule("create delete deletecollection patch update", group, resource)]),
+    definition(usageCheckpoints, withDescription("What one container of an autoscaler has used.", checkpoint), {}),
+    definition(verticalAutoscalers, withDescription("What a workload's containers should request.", autoscaler), {
       Mode: ".spec.updatePolicy.updateMode",
       CPU: `${target}.cpu`,
       Mem: `${target}.memory`,

@@ -1,7 +1,7 @@
 /** DaemonSets. @see kubernetes pkg/apis/apps/v1/defaults.go, validation and pkg/registry/apps/daemonset/strategy.go */
 import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
 import type { DaemonSet } from "../gen/types.ts";
-import { dig, equalJson, record, whole } from "../json_value.ts";
+import { dig, equalJson, numberOrZero, record } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import type { KubeObject } from "../meta.ts";
 import { daemonSets } from "../resources.ts";
@@ -91,11 +91,11 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
       const status = record(it["status"]);
       return [
         nameOf(it),
-        whole(status["desiredNumberScheduled"]),
-        whole(status["currentNumberScheduled"]),
-        whole(status["numberReady"]),
-        whole(status["updatedNumberScheduled"]),
-        whole(status["numberAvailable"]),
+        numberOrZero(status["desiredNumberScheduled"]),
+        numberOrZero(status["currentNumberScheduled"]),
+        numberOrZero(status["numberReady"]),
+        numberOrZero(status["updatedNumberScheduled"]),
+        numberOrZero(status["numberAvailable"]),
         selectorText(dig(it, "spec", "template", "spec", "nodeSelector")),
         age(it, now),
         ...templateCells(it),

@@ -1,6 +1,6 @@
 import { type FieldError, forbidden, invalid, notSupported } from "../field_errors.ts";
 import type { Deployment, DeploymentSpec, DeploymentStrategy } from "../gen/types.ts";
-import { dig, equalJson, record, whole } from "../json_value.ts";
+import { dig, equalJson, numberOrZero, record } from "../json_value.ts";
 import { deployments } from "../resources.ts";
 import { countOrPercentage, nonNegative, nonNegativeOrPercent, unset } from "../rules/common.ts";
 import { countGeneration, fieldsOf, firstGeneration, keepField, metadataRules, specOf } from "../rules/generic.ts";
@@ -70,9 +70,9 @@ export const deployment = defineKind<Deployment>(deployments, {
       const { names, images } = templateContainers(it);
       return [
         nameOf(it),
-        `${whole(status["readyReplicas"])}/${whole(dig(it, "spec", "replicas"))}`,
-        whole(status["updatedReplicas"]),
-        whole(status["availableReplicas"]),
+        `${numberOrZero(status["readyReplicas"])}/${numberOrZero(dig(it, "spec", "replicas"))}`,
+        numberOrZero(status["updatedReplicas"]),
+        numberOrZero(status["availableReplicas"]),
         age(it, now),
         names,
         images,

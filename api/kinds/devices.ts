@@ -7,7 +7,7 @@ import { validateResourceSlice, validateSliceUpdate } from "../rules/device_slic
 import { validateDeviceClass } from "../rules/devices.ts";
 import { validateTemplateMeta } from "../rules/meta.ts";
 import type { RuleContext } from "../rules/types.ts";
-import { age, isGoing, nameOf } from "../table/cells.ts";
+import { age, isTerminating, nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
 import { formatTime } from "../time.ts";
 import { defineKind } from "./kind.ts";
@@ -38,7 +38,7 @@ export const resourceClaim = defineKind<ResourceV1ResourceClaim>(resourceClaims,
     cells: (it, now) => {
       const allocated = dig(it, "status", "allocation") !== undefined;
       const states = [
-        ...(isGoing(it) ? ["deleted"] : allocated ? [] : ["pending"]),
+        ...(isTerminating(it) ? ["deleted"] : allocated ? [] : ["pending"]),
         ...(allocated ? ["allocated"] : []),
         ...(items(dig(it, "status", "reservedFor")).length > 0 ? ["reserved"] : []),
       ];

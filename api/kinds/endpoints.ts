@@ -1,6 +1,6 @@
 /** Defines Endpoints and their successor, EndpointSlices, which list a Service's backends. */
 import type { Endpoints, EndpointSlice } from "../gen/types.ts";
-import { equalJson, items, type Json, record, text, texts, whole } from "../json_value.ts";
+import { equalJson, items, type Json, numberOrZero, record, text, texts } from "../json_value.ts";
 import { endpoints, endpointSlices } from "../resources.ts";
 import { validateEndpoints, validateSlice } from "../rules/endpoints.ts";
 import { spellingWarnings } from "../rules/ip_fields.ts";
@@ -81,7 +81,7 @@ function endpointList(subsets: readonly Json[]): string {
   if (subsets.length === 0) return "<none>";
   const all = subsets.flatMap((subset) => {
     const ips = items(subset["addresses"]).map((address) => text(record(address)["ip"]));
-    const ports = items(subset["ports"]).map((port) => whole(record(port)["port"]));
+    const ports = items(subset["ports"]).map((port) => numberOrZero(record(port)["port"]));
     return ports.length === 0 ? ips : ports.flatMap((port) => ips.map((ip) => `${ip}:${port}`));
   });
   return all.length === 0 ? "" : firstFew(all, 3);

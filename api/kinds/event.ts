@@ -1,7 +1,7 @@
 /** Defines Events, which the core and events.k8s.io groups serve with different field names. */
 import { asCoreEvent, asNewEvent } from "../events.ts";
 import type { CoreV1Event, EventsV1Event } from "../gen/types.ts";
-import { dig, type Json, record, text, whole } from "../json_value.ts";
+import { dig, type Json, numberOrZero, record, text } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import { events, newEvents } from "../resources.ts";
 import { validateEvent, validateNewEvent } from "../rules/event.ts";
@@ -42,7 +42,7 @@ export const event = defineKind<CoreV1Event>(events, {
         eventSource(it),
         text(it["message"]).trim(),
         first,
-        it["series"] === undefined ? whole(it["count"]) || 1 : whole(dig(it, "series", "count")),
+        it["series"] === undefined ? numberOrZero(it["count"]) || 1 : numberOrZero(dig(it, "series", "count")),
         nameOf(it),
       ];
     },

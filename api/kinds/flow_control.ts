@@ -1,6 +1,6 @@
 /** This module defines the kinds of API Priority and Fairness. */
 import type { FlowSchema, PriorityLevelConfiguration } from "../gen/types.ts";
-import { dig, items, record, text, whole } from "../json_value.ts";
+import { dig, items, numberOrZero, record, text } from "../json_value.ts";
 import { flowSchemas, priorityLevelConfigurations } from "../resources.ts";
 import { validateFlowSchema, validateFlowStatus, validatePriorityLevel } from "../rules/flow_control.ts";
 import { specOf } from "../rules/generic.ts";
@@ -23,7 +23,7 @@ export const flowSchema = defineKind<FlowSchema>(flowSchemas, {
       return [
         nameOf(it),
         text(dig(it, "spec", "priorityLevelConfiguration", "name")) || "<none>",
-        whole(dig(it, "spec", "matchingPrecedence")),
+        numberOrZero(dig(it, "spec", "matchingPrecedence")),
         text(dig(it, "spec", "distinguisherMethod", "type")) || "<none>",
         age(it, now),
         dangling === undefined ? "?" : text(dig(dangling, "status")),

@@ -1,7 +1,7 @@
 /** HorizontalPodAutoscalers, in both their versions. */
 import { firstVersionAutoscaler, storedAutoscaler } from "../autoscalers.ts";
 import type { HorizontalPodAutoscaler, V2HorizontalPodAutoscaler } from "../gen/types.ts";
-import { dig, items, type Json, record, text, whole } from "../json_value.ts";
+import { dig, items, type Json, numberOrZero, record, text } from "../json_value.ts";
 import { firstHorizontalPodAutoscalers, horizontalPodAutoscalers } from "../resources.ts";
 import { autoscalerOptions, firstVersionRules } from "../rules/autoscaler.ts";
 import { age, nameOf, orElse } from "../table/cells.ts";
@@ -22,8 +22,8 @@ export const horizontalPodAutoscaler = defineKind<V2HorizontalPodAutoscaler>(hor
         `${text(dig(spec, "scaleTargetRef", "kind"))}/${text(dig(spec, "scaleTargetRef", "name"))}`,
         targets(it),
         orElse(spec["minReplicas"], "<unset>"),
-        whole(spec["maxReplicas"]),
-        whole(dig(it, "status", "currentReplicas")),
+        numberOrZero(spec["maxReplicas"]),
+        numberOrZero(dig(it, "status", "currentReplicas")),
         age(it, now),
       ];
     },

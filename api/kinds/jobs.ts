@@ -2,7 +2,7 @@
 import { isTimeZone, parseSchedule } from "../cron.ts";
 import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
 import type { CronJob, Job, JobSpec } from "../gen/types.ts";
-import { dig, items, type Json, record, text, whole } from "../json_value.ts";
+import { dig, items, type Json, numberOrZero, record, text } from "../json_value.ts";
 import { cronJobs, jobs } from "../resources.ts";
 import { nonNegative, oneOf, requiredAt, unset } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
@@ -146,9 +146,9 @@ function jobState(job: Json): string {
 
 function completions(job: Json): string {
   const spec = record(job["spec"]);
-  const done = whole(dig(job, "status", "succeeded"));
+  const done = numberOrZero(dig(job, "status", "succeeded"));
   if (typeof spec["completions"] === "number") return `${done}/${spec["completions"]}`;
-  const parallelism = whole(spec["parallelism"]);
+  const parallelism = numberOrZero(spec["parallelism"]);
   return parallelism > 1 ? `${done}/1 of ${parallelism}` : `${done}/1`;
 }
 

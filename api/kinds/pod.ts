@@ -1,5 +1,5 @@
 import type { Pod } from "../gen/types.ts";
-import { dig, items, type Json, record, text, whole } from "../json_value.ts";
+import { dig, items, type Json, numberOrZero, record, text } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import { pods } from "../resources.ts";
 import { podRules } from "../rules/pod.ts";
@@ -103,7 +103,7 @@ function initState(pod: Json, tally: Tally): boolean {
   for (const [index, status] of statuses.entries()) {
     countRestarts(status, tally);
     const terminated = dig(status, "state", "terminated");
-    if (terminated !== undefined && whole(dig(terminated, "exitCode")) === 0) continue;
+    if (terminated !== undefined && numberOrZero(dig(terminated, "exitCode")) === 0) continue;
     if (sidecars.has(status["name"]) && status["started"] === true) {
       if (status["ready"] === true) tally.ready++;
       continue;
@@ -146,7 +146,7 @@ function containerState(pod: Json, tally: Tally): void {
 }
 
 function countRestarts(status: Json, tally: Tally): void {
-  tally.restarts += whole(status["restartCount"]);
+  tally.restarts += numberOrZero(status["restartCount"]);
   const finished = Date.parse(text(dig(status, "lastState", "terminated", "finishedAt")));
   if (finished > tally.lastRestart) tally.lastRestart = finished;
 }
@@ -154,8 +154,8 @@ function countRestarts(status: Json, tally: Tally): void {
 function terminationReason(terminated: unknown): string {
   const reason = text(dig(terminated, "reason"));
   if (reason !== "") return reason;
-  const signal = whole(dig(terminated, "signal"));
-  return signal !== 0 ? `Signal:${signal}` : `ExitCode:${whole(dig(terminated, "exitCode"))}`;
+  const signal = numberOrZero(dig(terminated, "signal"));
+  return signal !== 0 ? `Signal:${signal}` : `ExitCode:${numberOrZero(dig(terminated, "exitCode"))}`;
 }
 
 function hasCondition(status: Json, type: string): boolean {

@@ -1,6 +1,6 @@
 import { type FieldError, invalid } from "../field_errors.ts";
 import type { PodDisruptionBudget } from "../gen/types.ts";
-import { dig, record, whole } from "../json_value.ts";
+import { dig, numberOrZero, record } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { podDisruptionBudgets } from "../resources.ts";
 import { countOrPercentage, nonNegative, optionalOneOf } from "../rules/common.ts";
@@ -46,7 +46,7 @@ export const podDisruptionBudget = defineKind<PodDisruptionBudget>(podDisruption
         nameOf(it),
         orElse(spec["minAvailable"], "N/A"),
         orElse(spec["maxUnavailable"], "N/A"),
-        whole(dig(it, "status", "disruptionsAllowed")),
+        numberOrZero(dig(it, "status", "disruptionsAllowed")),
         age(it, now),
       ];
     },

@@ -1,7 +1,7 @@
 /** PriorityClasses. @see kubernetes pkg/apis/scheduling */
 import { type FieldError, forbidden } from "../field_errors.ts";
 import type { PriorityClass } from "../gen/types.ts";
-import { text, whole } from "../json_value.ts";
+import { numberOrZero, text } from "../json_value.ts";
 import { priorityClasses } from "../resources.ts";
 import { oneOf } from "../rules/common.ts";
 import { age, nameOf } from "../table/cells.ts";
@@ -40,7 +40,7 @@ export const priorityClass = defineKind<PriorityClass>(priorityClasses, {
     columns: columns("Name", "Value#", "Global-Default?", "Age", "PreemptionPolicy"),
     cells: (it, now) => [
       nameOf(it),
-      whole(it["value"]),
+      numberOrZero(it["value"]),
       it["globalDefault"] === true,
       age(it, now),
       text(it["preemptionPolicy"]),

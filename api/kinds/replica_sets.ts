@@ -1,7 +1,7 @@
 /** Defines ReplicaSets and ReplicationControllers. */
 import { type FieldError, required } from "../field_errors.ts";
 import type { ReplicaSet, ReplicationController } from "../gen/types.ts";
-import { dig, record, whole } from "../json_value.ts";
+import { dig, numberOrZero, record } from "../json_value.ts";
 import { matchesSelector, selectorFromLabels } from "../labels.ts";
 import type { KubeObject } from "../meta.ts";
 import { replicaSets, replicationControllers } from "../resources.ts";
@@ -24,9 +24,9 @@ const printer: Printer = {
     const status = record(it["status"]);
     return [
       nameOf(it),
-      whole(dig(it, "spec", "replicas")),
-      whole(status["replicas"]),
-      whole(status["readyReplicas"]),
+      numberOrZero(dig(it, "spec", "replicas")),
+      numberOrZero(status["replicas"]),
+      numberOrZero(status["readyReplicas"]),
       age(it, now),
       ...templateCells(it),
     ];

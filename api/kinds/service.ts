@@ -1,5 +1,5 @@
 import type { Service } from "../gen/types.ts";
-import { dig, items, type Json, record, text, texts, whole } from "../json_value.ts";
+import { dig, items, type Json, numberOrZero, record, text, texts } from "../json_value.ts";
 import { services } from "../resources.ts";
 import { serviceRules } from "../rules/service.ts";
 import { age, nameOf, selectorText } from "../table/cells.ts";
@@ -52,7 +52,7 @@ function externalIp(service: Json): string {
 function servicePorts(ports: readonly unknown[]): string {
   if (ports.length === 0) return "<none>";
   return ports.map(record).map((port) => {
-    const node = whole(port["nodePort"]);
-    return `${whole(port["port"])}${node > 0 ? `:${node}` : ""}/${text(port["protocol"])}`;
+    const node = numberOrZero(port["nodePort"]);
+    return `${numberOrZero(port["port"])}${node > 0 ? `:${node}` : ""}/${text(port["protocol"])}`;
   }).join(",");
 }

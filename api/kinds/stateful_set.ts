@@ -7,7 +7,7 @@ import type {
   StatefulSetSpec,
   StatefulSetUpdateStrategy,
 } from "../gen/types.ts";
-import { dig, equalJson, whole } from "../json_value.ts";
+import { dig, equalJson, numberOrZero } from "../json_value.ts";
 import { statefulSets } from "../resources.ts";
 import { defaultClaimSpec, validateClaimSpec } from "../rules/claims.ts";
 import { eachItem, labelAt, nonNegative, oneOf, unset } from "../rules/common.ts";
@@ -131,7 +131,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
     columns: columns("Name", "Ready", "Age", "Containers*", "Images*"),
     cells: (it, now) => {
       const { names, images } = templateContainers(it);
-      const ready = `${whole(dig(it, "status", "readyReplicas"))}/${whole(dig(it, "spec", "replicas"))}`;
+      const ready = `${numberOrZero(dig(it, "status", "readyReplicas"))}/${numberOrZero(dig(it, "spec", "replicas"))}`;
       return [nameOf(it), ready, age(it, now), names, images];
     },
   },

@@ -1,7 +1,7 @@
 /** This module defines the kinds that store a workload's template as an object of its own. */
 import { required } from "../field_errors.ts";
 import type { ControllerRevision, PodTemplate } from "../gen/types.ts";
-import { dig, isRecord, items, record, text, whole } from "../json_value.ts";
+import { dig, isRecord, items, numberOrZero, record, text } from "../json_value.ts";
 import { controllerRevisions, podTemplates } from "../resources.ts";
 import { nonNegative } from "../rules/common.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
@@ -55,7 +55,7 @@ export const controllerRevision = defineKind<ControllerRevision>(controllerRevis
       const controller = owner === undefined
         ? "<none>"
         : `${kind}${version === undefined ? "" : `.${group}`}/${text(owner["name"])}`;
-      return [nameOf(it), controller, whole(it["revision"]), age(it, now)];
+      return [nameOf(it), controller, numberOrZero(it["revision"]), age(it, now)];
     },
   },
 });

@@ -15,7 +15,7 @@ import { specOf } from "../rules/generic.ts";
 import { validateVolume, validateVolumeUpdate } from "../rules/persistent_volumes.ts";
 import { roundToMilli } from "../rules/resource_lists.ts";
 import { defaultSources } from "../rules/volume_sources.ts";
-import { age, isGoing, nameOf, orElse } from "../table/cells.ts";
+import { age, isTerminating, nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { formatTime } from "../time.ts";
 import { oldAnnotations } from "../warnings/common.ts";
@@ -73,7 +73,7 @@ export const persistentVolume = defineKind<PersistentVolume>(persistentVolumes, 
         orElse(dig(spec, "capacity", "storage"), "0"),
         shownModes(spec["accessModes"]),
         text(spec["persistentVolumeReclaimPolicy"]),
-        isGoing(it) ? "Terminating" : text(dig(it, "status", "phase")),
+        isTerminating(it) ? "Terminating" : text(dig(it, "status", "phase")),
         spec["claimRef"] === undefined ? "" : `${text(claim["namespace"])}/${text(claim["name"])}`,
         text(spec["storageClassName"]),
         orElse(spec["volumeAttributesClassName"], "<unset>"),
@@ -131,7 +131,7 @@ export const persistentVolumeClaim = defineKind<PersistentVolumeClaim>(persisten
       const volume = text(spec["volumeName"]);
       return [
         nameOf(it),
-        isGoing(it) ? "Terminating" : text(dig(it, "status", "phase")),
+        isTerminating(it) ? "Terminating" : text(dig(it, "status", "phase")),
         volume,
         volume === "" ? "" : orElse(dig(it, "status", "capacity", "storage"), "0"),
         volume === "" ? "" : shownModes(dig(it, "status", "accessModes")),

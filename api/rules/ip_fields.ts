@@ -1,5 +1,5 @@
 /** Validates IP address and CIDR fields by the strict rules of KEP-4858. */
-import { cidrText, ipText, type IpValue, isIn, masked, parseCidr, parseIp } from "../../base/ip.ts";
+import { cidrText, ipText, type IpValue, isInAnyCidr, masked, parseCidr, parseIp } from "../../base/ip.ts";
 import { type FieldError, invalid } from "../field_errors.ts";
 import { quote } from "../go_text.ts";
 
@@ -68,13 +68,13 @@ export function nonSpecialIp(text: string, path: string, allowLoopback: boolean)
   if (ip === undefined) return [invalid(path, text, "must be a valid IP address")];
   const refuse = (detail: string) => [invalid(path, text, detail)];
   if (ip.bits === 0n) return refuse(`may not be unspecified (${text})`);
-  if (!allowLoopback && isIn(ip, "127.0.0.0/8", "::1/128")) {
+  if (!allowLoopback && isInAnyCidr(ip, "127.0.0.0/8", "::1/128")) {
     return refuse("may not be in the loopback range (127.0.0.0/8, ::1/128)");
   }
-  if (isIn(ip, "169.254.0.0/16", "fe80::/10")) {
+  if (isInAnyCidr(ip, "169.254.0.0/16", "fe80::/10")) {
     return refuse("may not be in the link-local range (169.254.0.0/16, fe80::/10)");
   }
-  if (isIn(ip, "224.0.0.0/24", "ff02::/16")) {
+  if (isInAnyCidr(ip, "224.0.0.0/24", "ff02::/16")) {
     return refuse("may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)");
   }
   return [];

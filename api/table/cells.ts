@@ -52,7 +52,7 @@ export function orElse(value: unknown, none: string): string {
   return typeof value === "number" ? String(value) : text(value) || none;
 }
 
-export function isGoing(object: Json): boolean {
+export function isTerminating(object: Json): boolean {
   return text(dig(object, "metadata", "deletionTimestamp")) !== "";
 }
 

@@ -5,7 +5,7 @@ import { endpoints, endpointSlices, type ResourceInfo } from "../../api/resource
 import { ApiError } from "../../api/status.ts";
 import type { Timer } from "../../platform/mod.ts";
 import { type LeaseId, StoreError } from "../../store/types.ts";
-import { equalJson, isRecord, text, whole } from "../../api/json_value.ts";
+import { equalJson, isRecord, numberOrZero, text } from "../../api/json_value.ts";
 import type { ServerConfig } from "../config.ts";
 import type { Log, Timers } from "../../platform/mod.ts";
 import { create } from "../registry/create.ts";
@@ -92,7 +92,7 @@ export class EndpointReconciler {
     const addresses = new Set<string>();
     for (const kv of found.kvs) {
       const value: unknown = JSON.parse(fromUtf8(kv.value));
-      if (isRecord(value) && whole(value["port"]) === this.#registry.config.advertise.port) {
+      if (isRecord(value) && numberOrZero(value["port"]) === this.#registry.config.advertise.port) {
         addresses.add(text(value["address"]));
       }
     }

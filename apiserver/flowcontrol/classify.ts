@@ -19,12 +19,12 @@ export function inOrder(flows: readonly Flow[]): Flow[] {
 type Rules = NonNullable<FlowSchemaSpec["rules"]>[number];
 
 /** Returns the FlowSchema's rules whose subjects match the user. */
-export function rulesAbout({ spec }: Flow, user: User): Rules[] {
+export function rulesForUser({ spec }: Flow, user: User): Rules[] {
   return (spec.rules ?? []).filter(({ subjects = [] }) => subjects.some((subject) => matchesSubject(subject, user)));
 }
 
 /** Returns whether any of the rules, already filtered by user, matches the request. */
-export function fits(rules: readonly Rules[], info: RequestInfo): boolean {
+export function matchesRequest(rules: readonly Rules[], info: RequestInfo): boolean {
   for (const { resourceRules, nonResourceRules } of rules) {
     if (info.kind === "resource") {
       for (const rule of resourceRules ?? []) if (matchesResource(rule, info)) return true;

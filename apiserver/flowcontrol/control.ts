@@ -7,7 +7,7 @@ import { limits } from "../limits.ts";
 import type { RequestInfo } from "../request_info.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
-import { distinguisher, fits, type Flow, inOrder, isHealthCheck, rulesAbout } from "./classify.ts";
+import { distinguisher, type Flow, inOrder, isHealthCheck, matchesRequest, rulesForUser } from "./classify.ts";
 import { defaultLevels, defaultSchemas } from "./defaults.ts";
 import { FairQueue, flowHash, type QueueShape } from "./fair_queue.ts";
 
@@ -37,7 +37,7 @@ export interface Assignment {
 
 interface Candidate {
   readonly assignment: Assignment;
-  readonly rules: ReturnType<typeof rulesAbout>;
+  readonly rules: ReturnType<typeof rulesForUser>;
 }
 
 function sameList(a: readonly string[], b: readonly string[]): boolean {
@@ -97,7 +97,7 @@ export class FlowControl {
       const exempt = this.#mandatory("exempt");
       return { ...exempt, flow: (this.#flowsByName.get("probes") ?? exempt).flow };
     }
-    for (const each of this.#candidatesFor(user)) if (fits(each.rules, info)) return each.assignment;
+    for (const each of this.#candidatesFor(user)) if (matchesRequest(each.rules, info)) return each.assignment;
     return this.#mandatory("catch-all");
   }
 
@@ -151,7 +151,7 @@ export class FlowControl {
     const known = this.#users.get(name);
     if (known !== undefined && sameList(known.groups, groups)) return known.candidates;
     const candidates = this.#flows.flatMap((assignment) => {
-      const rules = rulesAbout(assignment.flow, user);
+      const rules = rulesForUser(assignment.flow, user);
       return rules.length === 0 ? [] : [{ assignment, rules }];
     });
     if (this.#users.size >= limits.flowUsers) this.#users.clear();

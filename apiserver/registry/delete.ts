@@ -10,7 +10,7 @@ import type { Reading, WriteContext, Written } from "./context.ts";
 import { type DeleteOptions, deletionStep, orphaningPolicy, podGraceSeconds } from "./deletion.ts";
 import { list, type Page } from "./list.ts";
 import type { ListOptions } from "./list_options.ts";
-import { mismatchText, unmet } from "./preconditions.ts";
+import { mismatchText, unmetPrecondition } from "./preconditions.ts";
 import type { Selection } from "./selection.ts";
 import type { Strategy } from "./strategy.ts";
 import { modify, type Next } from "./write.ts";
@@ -109,7 +109,7 @@ function removedPod(pod: KubeObject, now: number): KubeObject {
 
 /** @throws ApiError 409 if the object's UID or resourceVersion does not match the delete preconditions */
 export function checkPreconditions(strategy: Strategy, object: KubeObject, options: DeleteOptions): void {
-  const mismatch = unmet(options, object);
+  const mismatch = unmetPrecondition(options, object);
   if (mismatch === undefined) return;
   const { info } = strategy;
   const name = object.metadata?.name ?? "";

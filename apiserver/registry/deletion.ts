@@ -1,6 +1,6 @@
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import { formatTime } from "../../api/time.ts";
-import { dig, text, whole } from "../../api/json_value.ts";
+import { dig, numberOrZero, text } from "../../api/json_value.ts";
 
 export interface DeleteOptions {
   /** If undefined, the kind's default applies. */
@@ -43,7 +43,7 @@ export function podGraceSeconds(pod: KubeObject, grace: number | undefined): num
   let seconds = grace ??
     (dig(pod, "spec", "terminationGracePeriodSeconds") === undefined
       ? 30
-      : whole(dig(pod, "spec", "terminationGracePeriodSeconds")));
+      : numberOrZero(dig(pod, "spec", "terminationGracePeriodSeconds")));
   if (text(dig(pod, "spec", "nodeName")) === "") seconds = 0;
   const phase = dig(pod, "status", "phase");
   if (phase === "Failed" || phase === "Succeeded") seconds = 0;

@@ -1,7 +1,7 @@
 import { jsonText } from "../../api/codec/json.ts";
 import { withNulls } from "../../api/nulls.ts";
 import { invariant } from "../../base/assert.ts";
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 import { type Bytes, concatBytes, utf8 } from "../../base/bytes.ts";
 import { partsWithout } from "../../base/json_peek.ts";
 import { apiVersionOf, listKindOf, type ResourceInfo } from "../../api/resources.ts";
@@ -48,7 +48,7 @@ function wantedParts(bytes: Bytes, { unmanaged }: Negotiated): Bytes[] {
 
 function wanted(bytes: Bytes, negotiated: Negotiated): Bytes {
   const parts = wantedParts(bytes, negotiated);
-  return parts.length === 1 ? bytes : brief.concat(parts);
+  return parts.length === 1 ? bytes : shortLivedPool.concat(parts);
 }
 
 /** Returns an object parser that adds Go's explicit nulls for JSON and YAML, but not for binary encodings. */

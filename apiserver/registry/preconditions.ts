@@ -19,7 +19,7 @@ interface Mismatch {
 }
 
 /** Returns the first precondition that `object` does not meet. */
-export function unmet(wanted: Preconditions, object: KubeObject): Mismatch | undefined {
+export function unmetPrecondition(wanted: Preconditions, object: KubeObject): Mismatch | undefined {
   const { uid = "", resourceVersion = "" } = object.metadata ?? {};
   if (wanted.uid !== undefined && wanted.uid !== uid) return { field: "UID", wanted: wanted.uid, actual: uid };
   if (wanted.resourceVersion === undefined || wanted.resourceVersion === resourceVersion) return undefined;
@@ -32,7 +32,7 @@ export function mismatchText({ field, wanted, actual }: Mismatch): string {
 
 /** Checks the preconditions of a PUT or binding. @throws ApiError 409 with upstream's storage error text */
 export function checkStored(strategy: Strategy, context: WriteContext, wanted: Preconditions, old: KubeObject): void {
-  const mismatch = unmet(wanted, old);
+  const mismatch = unmetPrecondition(wanted, old);
   if (mismatch === undefined) return;
   const { namespace = "", name = "" } = old.metadata ?? {};
   const key = strategy.cache.keyOf(namespace, name).slice(context.dryRun ? "/registry".length : 0);

@@ -5,7 +5,7 @@ import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { ApiError, internal, invalid } from "../../api/status.ts";
 import type { Random } from "../../platform/mod.ts";
-import { dig, items, type Json, record, text, whole } from "../../api/json_value.ts";
+import { dig, items, type Json, numberOrZero, record, text } from "../../api/json_value.ts";
 import type { SideWrite } from "../store_access.ts";
 import { addressAt, type Cidr, contains, dynamicStart } from "./cidr.ts";
 
@@ -51,8 +51,8 @@ function wantsPorts(spec: Json): boolean {
 /** The node ports that a Service holds, each once. */
 export function nodePortsOf(service: KubeObject | null): number[] {
   const spec = record(dig(service, "spec"));
-  const ports = items(spec["ports"]).map((port) => whole(record(port)["nodePort"]));
-  ports.push(whole(spec["healthCheckNodePort"]));
+  const ports = items(spec["ports"]).map((port) => numberOrZero(record(port)["nodePort"]));
+  ports.push(numberOrZero(spec["healthCheckNodePort"]));
   return [...new Set(ports.filter((port) => port > 0))];
 }
 
@@ -134,9 +134,9 @@ function allocatePorts(
     take(free, null);
     return free;
   }
-  for (const [index, port] of ports.entries()) claim(whole(port["nodePort"]), `spec.ports[${index}].nodePort`);
+  for (const [index, port] of ports.entries()) claim(numberOrZero(port["nodePort"]), `spec.ports[${index}].nodePort`);
   if (needsHealthCheck(spec)) {
-    const asked = whole(spec["healthCheckNodePort"]);
+    const asked = numberOrZero(spec["healthCheckNodePort"]);
     const field = "spec.healthCheckNodePort";
     if (asked === 0) spec["healthCheckNodePort"] = pick();
     else if (ports.some((port) => port["nodePort"] === asked)) throw refuse(name, field, asked, taken);

@@ -1,4 +1,4 @@
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { namespaces, type ResourceInfo } from "../../api/resources.ts";
 import { conflict, notFound, serverTimeout } from "../../api/status.ts";
@@ -42,11 +42,11 @@ export interface Modification {
 }
 
 export function keyOf(strategy: Strategy, namespace: string, name: string): Uint8Array {
-  return brief.utf8(strategy.cache.keyOf(namespace, name));
+  return shortLivedPool.utf8(strategy.cache.keyOf(namespace, name));
 }
 
 export function namespaceKey(name: string): Uint8Array {
-  return brief.utf8(`/registry/${namespaces.resource}/${name}`);
+  return shortLivedPool.utf8(`/registry/${namespaces.resource}/${name}`);
 }
 
 /** Reads an object linearizably from the store. `resource` is needed if it requires conversion. */

@@ -22,7 +22,7 @@ import type { Authorizer } from "../authz/authorizer.ts";
 import { respondValue } from "../registry/output.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { agree, fieldValidation, writeContext } from "../resource_handler.ts";
+import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { reviewAccess, reviewLocalAccess, reviewOwnAccess } from "./access.ts";
 import { reviewSelf, reviewToken } from "./identity.ts";
 import { reviewRules } from "./rules.ts";
@@ -40,7 +40,7 @@ export async function handleReview(
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
-  const negotiated = agree(exchange, { shapes: false });
+  const negotiated = negotiateResponse(exchange, { shapes: false });
   const { info } = request;
   const object = decoded(exchange, request);
   normalizeZeros(object, info.type);

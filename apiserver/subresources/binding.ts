@@ -14,7 +14,7 @@ import { checkNamespace } from "../registry/create.ts";
 import { checkStored } from "../registry/preconditions.ts";
 import { modify, type Next } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { agree, fieldValidation, writeContext } from "../resource_handler.ts";
+import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { respondValue } from "../registry/output.ts";
 
 /** Handles POST to pods/NAME/binding or bindings: sets spec.nodeName and the PodScheduled condition. */
@@ -23,7 +23,7 @@ export async function handleBinding(
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
-  const negotiated = agree(exchange, { shapes: false });
+  const negotiated = negotiateResponse(exchange, { shapes: false });
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const { object: binding, warnings } = decodeRequest<KubeObject>(
     exchange.body,

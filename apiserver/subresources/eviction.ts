@@ -7,7 +7,7 @@ import { ApiError, badRequest, failure, forbidden, notFound, plainFailure, timeo
 import { formatTime } from "../../api/time.ts";
 import { admitToNamespace } from "../admission/namespace_lifecycle.ts";
 import { restrictEviction } from "../admission/node_restriction.ts";
-import { dig, items, record, text, texts, whole } from "../../api/json_value.ts";
+import { dig, items, numberOrZero, record, text, texts } from "../../api/json_value.ts";
 import { evictionType } from "../discovery/resources.ts";
 import type { Exchange } from "../exchange.ts";
 import { limits } from "../limits.ts";
@@ -24,7 +24,7 @@ import { keyOf, modify, readCurrent } from "../registry/write.ts";
 import type { Writing } from "../registry/writing.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { agree, fieldValidation, writeContext } from "../resource_handler.ts";
+import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 import { parseBytes } from "../table/table.ts";
 import { parseCached } from "../watchcache/cached.ts";
 
@@ -37,7 +37,7 @@ export async function handleEviction(
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
-  const negotiated = agree(exchange, { shapes: false });
+  const negotiated = negotiateResponse(exchange, { shapes: false });
   const { object: eviction, warnings } = readEviction(exchange);
   exchange.warnings.push(...warnings);
   const { namespace, name } = request;
@@ -220,8 +220,8 @@ const budgetResource = { group: "policy", resource: "poddisruptionbudget" };
 function spent(budget: PodDisruptionBudget, pod: string, now: string): KubeObject {
   const name = nameOf(budget);
   const status = record(budget.status);
-  if (whole(status["observedGeneration"]) < (budget.metadata?.generation ?? 0)) throw busy(name);
-  const allowed = whole(status["disruptionsAllowed"]);
+  if (numberOrZero(status["observedGeneration"]) < (budget.metadata?.generation ?? 0)) throw busy(name);
+  const allowed = numberOrZero(status["disruptionsAllowed"]);
   if (allowed < 0) throw forbidden(budgetResource, name, "pdb disruptions allowed is negative");
   const disrupted = record(status["disruptedPods"]);
   if (Object.keys(disrupted).length > limits.disruptedPods) {
@@ -244,7 +244,7 @@ function withoutAllowance(budget: PodDisruptionBudget, now: string): unknown[] {
   const condition = {
     type: "DisruptionAllowed",
     status: "False",
-    observedGeneration: whole(record(budget.status)["observedGeneration"]),
+    observedGeneration: numberOrZero(record(budget.status)["observedGeneration"]),
     lastTransitionTime: before?.["status"] === "False" ? before["lastTransitionTime"] : now,
     reason: "InsufficientPods",
     message: "",

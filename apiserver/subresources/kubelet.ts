@@ -4,7 +4,7 @@ import { ApiError, badRequest, failure, internal, notFound, serviceUnavailable }
 import { joinHostPort } from "../../base/ip.ts";
 import { abortAfter } from "../../platform/async/mod.ts";
 import type { HttpClient, Timers } from "../../platform/mod.ts";
-import { dig, items, record, text, texts, whole } from "../../api/json_value.ts";
+import { dig, items, numberOrZero, record, text, texts } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import type { Objects } from "../registry/context.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
@@ -80,7 +80,7 @@ export async function findKubelet(registry: Objects, node: string): Promise<Kube
   if (object === null) throw notFound(nodes, node);
   const addresses = items(dig(object, "status", "addresses")).map(record);
   const address = text(addresses.find((it) => it["type"] === "InternalIP")?.["address"]);
-  const port = whole(dig(object, "status", "daemonEndpoints", "kubeletEndpoint", "Port"));
+  const port = numberOrZero(dig(object, "status", "daemonEndpoints", "kubeletEndpoint", "Port"));
   if (address === "" || port === 0) throw noAddress(node);
   return {
     address: joinHostPort(address, port),

@@ -5,7 +5,7 @@ import { applyTypeOf } from "../../api/apply/mod.ts";
 import { decodeValue } from "../../api/codec/mod.ts";
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { CustomResourceSubresourceScale as ScalePaths } from "../../api/gen/types.ts";
-import { clone, dig, isRecord, type Json, record, setOwn, text, whole } from "../../api/json_value.ts";
+import { clone, dig, isRecord, type Json, numberOrZero, record, setOwn, text } from "../../api/json_value.ts";
 import { formatSelector, lenientSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf, defineResource } from "../../api/resources.ts";
@@ -19,14 +19,14 @@ import { isApply, writeOptions } from "../write_options.ts";
 import { merged, readConfig } from "../registry/apply.ts";
 import type { WriteContext } from "../registry/context.ts";
 import { checkNamespace } from "../registry/create.ts";
-import { checkName, checkStored, mismatchText, unmet } from "../registry/preconditions.ts";
+import { checkName, checkStored, mismatchText, unmetPrecondition } from "../registry/preconditions.ts";
 import { respondObject } from "../registry/output.ts";
 import { readPatch } from "../registry/patch.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { change, type SubresourceView, type UpdateTarget } from "../registry/update.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { agree, output, writeContext } from "../resource_handler.ts";
+import { negotiateResponse, output, writeContext } from "../resource_handler.ts";
 import { parseBytes } from "../table/table.ts";
 
 const scales = defineResource("autoscaling", "v1", "Scale", "scale");
@@ -36,8 +36,8 @@ const printer: Printer = {
   columns: columns("Name", "Desired#", "Available#", "Age").map((column) => ({ ...column, format: "" })),
   cells: (scale, now) => [
     text(dig(scale, "metadata", "name")),
-    whole(dig(scale, "spec", "replicas")),
-    whole(dig(scale, "status", "replicas")),
+    numberOrZero(dig(scale, "spec", "replicas")),
+    numberOrZero(dig(scale, "status", "replicas")),
     age(scale, now),
   ],
 };
@@ -48,7 +48,7 @@ export async function handleScale(
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
-  const options = output(registry, exchange, agree(exchange), { printer, info: scales });
+  const options = output(registry, exchange, negotiateResponse(exchange), { printer, info: scales });
   const strategy = registry.strategy(request.info);
   const respond = (object: KubeObject) =>
     respondObject(200, scales, utf8(JSON.stringify(scaleOf(object, strategy.scale))), options);
@@ -92,7 +92,7 @@ function scaleViewOf(strategy: Strategy): SubresourceView {
     },
     show: (object) => scaleOf(object, strategy.scale) as KubeObject,
     take: (object, scale) => {
-      const replicas = whole(dig(scale, "spec", "replicas"));
+      const replicas = numberOrZero(dig(scale, "spec", "replicas"));
       setAt(object as Json, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
     },
   };
@@ -140,7 +140,7 @@ function readWanted(
     const apply = readPatch({ body, contentType, fieldValidation, warnings }, scaleType, codec);
     return (current) => {
       const scale = checked(apply(scaleOf(current, strategy.scale)));
-      const mismatch = unmet({ uid: scale.metadata?.uid || undefined }, current);
+      const mismatch = unmetPrecondition({ uid: scale.metadata?.uid || undefined }, current);
       if (mismatch === undefined) return scale;
       throw conflict(
         { group: strategy.info.group, resource: `${strategy.info.resource}/scale` },
@@ -159,7 +159,7 @@ function readWanted(
 }
 
 function scaled(current: KubeObject, scale: KubeObject, { strategy, name }: UpdateTarget): KubeObject {
-  const replicas = whole(dig(scale, "spec", "replicas"));
+  const replicas = numberOrZero(dig(scale, "spec", "replicas"));
   const problems = validateMeta(scale.metadata, {
     namespaced: strategy.info.namespaced,
     name: () => [],
@@ -202,7 +202,7 @@ function scaleOf(object: KubeObject | Json, paths: ScalePaths | undefined): Json
     },
     spec: specOf(dig(object, "spec", "replicas")),
     status: {
-      replicas: whole(dig(object, "status", "replicas")),
+      replicas: numberOrZero(dig(object, "status", "replicas")),
       selector: isRecord(selector) ? selectorText(object, selector) : text(selector),
     },
   };
@@ -210,7 +210,7 @@ function scaleOf(object: KubeObject | Json, paths: ScalePaths | undefined): Json
 
 /** Builds a Scale's spec, omitting zero replicas as Go's omitempty does. */
 function specOf(replicas: unknown): Json {
-  return whole(replicas) === 0 ? {} : { replicas };
+  return numberOrZero(replicas) === 0 ? {} : { replicas };
 }
 
 function customScale(object: KubeObject | Json, paths: ScalePaths): Json {
@@ -222,7 +222,7 @@ function customScale(object: KubeObject | Json, paths: ScalePaths): Json {
     apiVersion: "autoscaling/v1",
     metadata: { name, namespace, uid, resourceVersion, creationTimestamp },
     spec: specOf(at(paths.specReplicasPath)),
-    status: { replicas: whole(at(paths.statusReplicasPath)), ...(selector === "" ? {} : { selector }) },
+    status: { replicas: numberOrZero(at(paths.statusReplicasPath)), ...(selector === "" ? {} : { selector }) },
   };
 }
 

@@ -13,7 +13,7 @@ import type { Clock, Random } from "../../platform/mod.ts";
 import { respondValue } from "../registry/output.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { agree, fieldValidation, writeContext } from "../resource_handler.ts";
+import { fieldValidation, negotiateResponse, writeContext } from "../resource_handler.ts";
 
 type Needs = Objects & { readonly clock: Clock; readonly random: Random; readonly tokens: ServiceAccountTokens };
 
@@ -40,7 +40,7 @@ export async function handleToken(
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
-  const negotiated = agree(exchange, { shapes: false });
+  const negotiated = negotiateResponse(exchange, { shapes: false });
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const decoded = decodeRequest<KubeObject>(exchange.body, contentType, type, {
     fieldValidation: fieldValidation(exchange),

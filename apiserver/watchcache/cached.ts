@@ -1,4 +1,4 @@
-import { brief, type BytePool } from "../../base/byte_pool.ts";
+import { type BytePool, shortLivedPool } from "../../base/byte_pool.ts";
 import { concatBytes, utf8 } from "../../base/bytes.ts";
 import { peek, peekText } from "../../base/json_peek.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -83,7 +83,7 @@ export function convertedBytes(
   revision: number,
 ): Uint8Array<ArrayBuffer> | Promise<Uint8Array<ArrayBuffer>> {
   const conversion = resource.form?.conversion;
-  if (conversion === undefined) return servedBytes(resource, stored, revision, brief);
+  if (conversion === undefined) return servedBytes(resource, stored, revision, shortLivedPool);
   return conversion.value(readStored(resource, stored)).then((object) =>
     spliceRevision(resource.info, resource.head, encodeAtRest(resource.info, object), revision)
   );

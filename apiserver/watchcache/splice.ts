@@ -1,7 +1,7 @@
 import { internal } from "../../api/status.ts";
 import { jsonText, parseExact } from "../../api/codec/json.ts";
 import { dig } from "../../api/json_value.ts";
-import { brief, type BytePool } from "../../base/byte_pool.ts";
+import { type BytePool, shortLivedPool } from "../../base/byte_pool.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { withNulls, withoutNulls } from "../../api/nulls.ts";
@@ -25,7 +25,7 @@ export function encodeAtRest(info: ResourceInfo, object: KubeObject): Uint8Array
     string,
     unknown
   >;
-  return brief.utf8(jsonText({ kind: info.kind, apiVersion: apiVersionOf(info), metadata: meta, ...rest }));
+  return shortLivedPool.utf8(jsonText({ kind: info.kind, apiVersion: apiVersionOf(info), metadata: meta, ...rest }));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { plain } from "./typed_text.ts";
+import { normalizeToAscii } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
 /** Unit prefixes in ascending order. They are powers of 1000, or of 1024 when followed by `i`. */
@@ -6,7 +6,7 @@ const prefixes = "kmgtpe";
 
 /** `8589934592`, `8Gi`, `1.5GiB`, `1,5 Gi`, `2 GB` -> bytes. */
 export function byteCount(text: string): number {
-  const value = plain(text);
+  const value = normalizeToAscii(text);
   const [, number = "", prefix = "", binary, unit] = /^(\d+(?:[.,]\d+)?) ?([kmgtpe]?)(i?)(b|bytes?)?$/i.exec(value) ??
     [];
   if (number === "" || (prefix === "" && binary === "i")) throw new ValueError("Not a size such as 512Mi, 8Gi or 2GB.");

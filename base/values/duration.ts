@@ -1,4 +1,4 @@
-import { plain } from "./typed_text.ts";
+import { normalizeToAscii } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
 const unitMs: Readonly<Record<string, number>> = {
@@ -29,7 +29,7 @@ const part = /\s*(\d+(?:[.,]\d+)?|[.,]\d+)\s*([a-zµμ]+)\s*,?/gy;
  * @param bare the unit of a number that has none. If undefined, only 0 may omit its unit.
  */
 export function duration(text: string, bare?: "ms" | "s" | "h"): number {
-  const value = plain(text).toLowerCase();
+  const value = normalizeToAscii(text).toLowerCase();
   const sum = /^\d+$/.test(value) ? withoutUnit(value, bare) : sumOfParts(value);
   const rounded = Math.round(sum);
   if (!Number.isSafeInteger(rounded)) throw new ValueError("Longer than anything lasts.");

@@ -1,15 +1,15 @@
 import { parseImage } from "../image_name.ts";
-import { plain } from "./typed_text.ts";
+import { normalizeToAscii } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
 /** Splits a list such as `A, B;C` into names, and drops empty ones. */
 export function nameList(text: string): string[] {
-  return plain(text).split(/[\s,;]+/).map(plain).filter((name) => name !== "");
+  return normalizeToAscii(text).split(/[\s,;]+/).map(normalizeToAscii).filter((name) => name !== "");
 }
 
 /** Parses the name of a pod, a namespace or a similar object. */
 export function objectName(text: string): string {
-  const name = plain(text);
+  const name = normalizeToAscii(text);
   if (/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(name)) return name;
   const like = labelLike(name, 253);
   throw new ValueError(
@@ -19,7 +19,7 @@ export function objectName(text: string): string {
 
 /** Validates an image reference such as `nginx:1.27` or `ghcr.io/owner/app@sha256:...`. */
 export function imageReference(text: string): string {
-  const reference = plain(text);
+  const reference = normalizeToAscii(text);
   if (parseImage(reference) !== null) return reference;
   const lower = reference.toLowerCase();
   const instead = lower !== reference && parseImage(lower) !== null ? `: write ${lower}.` : " such as nginx:1.27.";
@@ -30,7 +30,7 @@ export function imageReference(text: string): string {
  * Converts `text` to a valid DNS label, such as `my-cluster` for `My_Cluster`. Returns "" if no character is usable.
  */
 export function labelLike(text: string, lengthMax: number): string {
-  const letters = plain(text).normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
+  const letters = normalizeToAscii(text).normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
   return letters.replace(/[^a-z0-9]+/g, "-").replace(/^-+/, "").slice(0, lengthMax).replace(/-+$/, "");
 }
 

@@ -1,9 +1,9 @@
-import { plain } from "./typed_text.ts";
+import { normalizeToAscii } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
 /** Parses a non-negative decimal integer. Ambiguous notations such as `0x50` and `5,000` are rejected. */
 export function wholeNumber(text: string): number {
-  const value = plain(text);
+  const value = normalizeToAscii(text);
   if (/^\+?\d+$/.test(value) && Number.isSafeInteger(Number(value))) return Number(value);
   throw new ValueError(`Not a whole number${plainDigitsHint(value)}.`);
 }
@@ -17,7 +17,7 @@ export function numberBetween(text: string, low: number, high: number): number {
 
 /** Parses a TCP or UDP port. */
 export function portNumber(text: string): number {
-  const value = plain(text);
+  const value = normalizeToAscii(text);
   const [, last] = /^[\w.-]*:(\d+)$/.exec(value) ?? [];
   if (last !== undefined) throw new ValueError(`Only the port is said here: write ${Number(last)}.`);
   const port = wholeNumber(value);
@@ -26,16 +26,16 @@ export function portNumber(text: string): number {
 }
 
 /** Parses `50%`, `0.5` or `0,5` into a fraction in (0, 1]. */
-export function share(text: string): number {
-  const [, number = "", percent] = /^(\d*[.,]?\d+) ?(%?)$/.exec(plain(text)) ?? [];
+export function parseFraction(text: string): number {
+  const [, number = "", percent] = /^(\d*[.,]?\d+) ?(%?)$/.exec(normalizeToAscii(text)) ?? [];
   const value = Number(number.replace(",", ".")) / (percent === "%" ? 100 : 1);
   if (number !== "" && value > 0 && value <= 1) return value;
   throw new ValueError("Not a share such as 50% or 0.5.");
 }
 
 /** Parses a boolean: true/false, yes/no, on/off or 1/0. */
-export function truth(text: string): boolean {
-  const value = plain(text).toLowerCase();
+export function parseBoolean(text: string): boolean {
+  const value = normalizeToAscii(text).toLowerCase();
   if (["true", "yes", "on", "1"].includes(value)) return true;
   if (["false", "no", "off", "0"].includes(value)) return false;
   throw new ValueError("Neither true nor false.");

@@ -32,7 +32,7 @@ export function unwrapped(text: string): string {
 }
 
 /** Replaces Unicode lookalikes with ASCII characters. Use it for numbers, units and names that must be ASCII. */
-export function plain(text: string): string {
+export function normalizeToAscii(text: string): string {
   return unwrapped(text)
     .replace(invisible, "")
     .replace(unicodeSpaces, " ")
@@ -49,7 +49,7 @@ export function withPlainDashes(flag: string): string {
 }
 
 /** Splits a flag at no-break spaces, which the shell does not treat as separators: `--workers\u00a03`. */
-export function parted(flag: string): string[] {
+export function splitAtNoBreakSpaces(flag: string): string[] {
   const isFlag = /^[-\u2010-\u2015\u2212]+[A-Za-z]/.test(flag);
   return isFlag && !flag.includes("=") ? flag.split(/[\u00a0\u202f]+/).filter((part) => part !== "") : [flag];
 }

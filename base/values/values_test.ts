@@ -8,13 +8,13 @@ import {
   labelLike,
   nameList,
   nearest,
+  normalizeToAscii,
   numberBetween,
   objectName,
-  parted,
-  plain,
+  parseBoolean,
+  parseFraction,
   portNumber,
-  share,
-  truth,
+  splitAtNoBreakSpaces,
   unwrapped,
   ValueError,
   wholeNumber,
@@ -103,8 +103,11 @@ Deno.test("byteCount() takes SI and binary units with either decimal sign", () =
 });
 
 Deno.test("share(), truth() and nameList() take the usual spellings", () => {
-  check(share, { "50%": 0.5, "50 %": 0.5, "0,5": 0.5, ".5": 0.5, "1": 1 }, { "0": /Not a share/, "50": /Not a share/ });
-  check(truth, { "true": true, "Yes": true, "on": true, "0": false }, { "maybe": /Neither true nor false/ });
+  check(parseFraction, { "50%": 0.5, "50 %": 0.5, "0,5": 0.5, ".5": 0.5, "1": 1 }, {
+    "0": /Not a share/,
+    "50": /Not a share/,
+  });
+  check(parseBoolean, { "true": true, "Yes": true, "on": true, "0": false }, { "maybe": /Neither true nor false/ });
   equal(nameList("A, B;C  D,"), ["A", "B", "C", "D"]);
 });
 
@@ -168,8 +171,8 @@ Deno.test("flags survive a chat's dashes and spaces", () => {
     "a–b",
     "-o=json",
   ]);
-  equal(parted("--workers\u00a03"), ["--workers", "3"]);
-  equal(parted("my\u202ffile"), ["my\u202ffile"]);
+  equal(splitAtNoBreakSpaces("--workers\u00a03"), ["--workers", "3"]);
+  equal(splitAtNoBreakSpaces("my\u202ffile"), ["my\u202ffile"]);
 });
 
 /** A text of letters that readers of values have ideas about. */
@@ -186,8 +189,8 @@ Deno.test("every reader gives a sound value or a ValueError, whatever is typed; 
     imageReference,
     objectName,
     portNumber,
-    share,
-    truth,
+    share: parseFraction,
+    truth: parseBoolean,
     byteCount,
     duration: (text) => duration(text, "s"),
     filePath: (text) => filePath(text, context),
@@ -207,7 +210,7 @@ Deno.test("every reader gives a sound value or a ValueError, whatever is typed; 
       if (typeof value === "number") ok(Number.isFinite(value) && value >= 0, `${name} ${JSON.stringify(text)}`);
       if (value !== null) equal(outcome(read, `\u00a0${text} `), value, `${name} ${JSON.stringify(text)}`);
     }
-    equal(plain(plain(text)), plain(text), JSON.stringify(text));
+    equal(normalizeToAscii(normalizeToAscii(text)), normalizeToAscii(text), JSON.stringify(text));
     ok(!/^\s|\s$/.test(unwrapped(text)));
   }
 });

@@ -3,7 +3,7 @@ import { utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
 import type { OperationResult } from "../../experiments/registers.ts";
-import { gapAfter, isAckedWrite, strikeUnderLoad } from "../../experiments/strikes.ts";
+import { gapAfter, injectFaultsUnderLoad, isAckedWrite } from "../../experiments/strikes.ts";
 import { cpuSeconds } from "../machine.ts";
 import type { StoreStep } from "../step_names.ts";
 import { type Client, type Running } from "./target.ts";
@@ -216,7 +216,7 @@ async function gapsStep(running: Running, step: "kill" | "stop", options: StepOp
       await connectToFollower();
     },
   };
-  const { faults, operations } = await strikeUnderLoad(struck, {
+  const { faults, operations } = await injectFaultsUnderLoad(struck, {
     scenario: step === "kill" ? "leader-kill" : "pause-leader",
     repeat: step === "kill" ? options.kills : options.stops,
     pace: { perSecond: 1_000 / probeEveryMs, everyMs: probeEveryMs },

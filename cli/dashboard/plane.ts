@@ -78,9 +78,9 @@ export class LocalPlane implements Plane, AsyncDisposable {
     } else if (action === "trial") {
       const scenario = scenariosOf(all).find((each) => each === target);
       if (scenario === undefined) throw badRequest(`This cluster has no scenario "${target}"`);
-      const { startTrial } = await import("./trial.ts");
+      const { startChaosRun } = await import("./trial.ts");
       if (this.#trial?.view().outcome === null) throw badRequest("A failover test is under way");
-      this.#trial = startTrial(spec, scenario, this.#platform);
+      this.#trial = startChaosRun(spec, scenario, this.#platform);
     } else {
       const component = all.find(({ name }) => name === target);
       if (!component?.pid) throw badRequest(`No component "${target}" is running`);

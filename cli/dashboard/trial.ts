@@ -20,7 +20,7 @@ const requestsPerSecond = 100;
 const exitDetectionMs = 300;
 
 /** Starts the equivalent of `cluster chaos run SCENARIO --repeat 1` and exposes its live progress. */
-export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Platform): RunningTrial {
+export function startChaosRun(spec: ClusterSpec, scenario: Scenario, platform: Platform): RunningTrial {
   const { clock, random } = platform;
   const began = clock.monotonic();
   const requests: Trial["requests"][number][] = [];

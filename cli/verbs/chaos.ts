@@ -1,5 +1,5 @@
 import type { Flag } from "../../cluster/model/mod.ts";
-import { duration, share } from "../flags.ts";
+import { duration, parseFraction } from "../flags.ts";
 import { type Argument, clusterVerb, type VerbGroup } from "../verb.ts";
 import { chaosRun } from "./chaos_run.ts";
 
@@ -81,7 +81,7 @@ const chaosDrop = clusterVerb({
   takes: { side: sidesArgument },
   flags: {
     oneWay: oneWayFlag,
-    share: { value: "<share>", help: "share of the traffic to drop, e.g. 50%", parse: share, required: true },
+    share: { value: "<share>", help: "share of the traffic to drop, e.g. 50%", parse: parseFraction, required: true },
   },
   async run(cluster, { side, oneWay, share }) {
     const { chaosLinks } = await import("../chaos_faults.ts");

@@ -1,5 +1,5 @@
 import { dns1123Label, labelValue, qualifiedName } from "../../api/names.ts";
-import { plain, unwrapped, ValueError } from "../../base/values/mod.ts";
+import { normalizeToAscii, unwrapped, ValueError } from "../../base/values/mod.ts";
 import { defaultHub, hubContext, hubNames, maxOwnMembers, requireHub } from "../../cluster/directory/mod.ts";
 import type { ClusterSpec, Flag, Flags } from "../../cluster/model/mod.ts";
 import { clusterOptions } from "../../cluster/options/mod.ts";
@@ -29,14 +29,14 @@ const podsHelp = "pod name, or a workload or Service such as deployment/web";
 const maxMemberNameLength = 48;
 
 function memberName(text: string): string {
-  const name = plain(text);
+  const name = normalizeToAscii(text);
   if (name === hubContext) throw new ValueError(`"${hubContext}" is the name of the hub's context.`);
   if (dns1123Label(name).length === 0 && name.length <= maxMemberNameLength) return name;
   throw new ValueError(`Use up to ${maxMemberNameLength} lower-case letters, digits and inner dashes.`);
 }
 
 function placeName(text: string): string {
-  const name = plain(text);
+  const name = normalizeToAscii(text);
   if (name !== "" && labelValue(name).length === 0) return name;
   throw new ValueError("Use up to 63 letters, digits and inner dashes, dots and underscores.");
 }

@@ -10,8 +10,8 @@ export {
   imageReference as image,
   nameList as names,
   objectName,
+  parseFraction,
   portNumber as port,
-  share,
   wholeNumber,
 } from "../../base/values/mod.ts";
 
@@ -43,7 +43,7 @@ export function gateNames(text: string): FeatureGate[] {
   return values.nameList(text.replace(/\s*=\s*/g, "=")).flatMap((each) => {
     const [name = "", isOn = "true"] = each.split("=");
     const gate = choiceOf(featureGates, name);
-    return values.truth(isOn) ? gate : [];
+    return values.parseBoolean(isOn) ? gate : [];
   });
 }
 
@@ -102,7 +102,7 @@ export function readValue({ value, choices, parse, max }: Omit<Flag, "help">, te
   if (max !== undefined) return countUpTo(max, text);
   // A repeatable flag's parser appends to its earlier values.
   if (parse !== undefined) return Reflect.apply(parse, undefined, [text, before]);
-  return value === undefined ? values.truth(text) : text;
+  return value === undefined ? values.parseBoolean(text) : text;
 }
 
 /** @throws {ValueError} */
@@ -114,7 +114,7 @@ export function countUpTo(max: number, text: string): number {
 
 /** Matches one of the choices, ignoring case. @throws {ValueError} suggesting the closest one */
 export function choiceOf<T extends string>(choices: readonly T[], text: string): T {
-  const wanted = values.plain(text);
+  const wanted = values.normalizeToAscii(text);
   const found = choices.find((each) => each === wanted) ??
     choices.find((each) => each.toLowerCase() === wanted.toLowerCase());
   if (found !== undefined) return found;

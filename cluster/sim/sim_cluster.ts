@@ -20,8 +20,8 @@ import {
   changeLimitMs,
   defaultCapacity,
   leaderLimitMs,
-  lookMs,
   maxSimWorkers,
+  pollIntervalMs,
   startLimitMs,
 } from "./limits.ts";
 import { type Manifest, objectsOf, resourceOf } from "./manifests.ts";
@@ -218,7 +218,7 @@ export class Simulation implements SimCluster {
   async #pollUntil(what: string, check: () => boolean | Promise<boolean>, options: Within): Promise<void> {
     const { timers } = this.#admin.platform;
     const look = async () => {
-      while (!await holds(check)) await timers.sleep(lookMs);
+      while (!await holds(check)) await timers.sleep(pollIntervalMs);
     };
     await this.#driver.drive(look, milliseconds(options.within ?? callLimitMs), what);
   }

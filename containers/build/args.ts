@@ -45,7 +45,7 @@ export function expandAt(
 }
 
 /** Parses SOURCE_DATE_EPOCH (null if unset): https://reproducible-builds.org/specs/source-date-epoch/ */
-export function latestOf(args: ReadonlyMap<string, string>): number | null {
+export function sourceDateEpochOf(args: ReadonlyMap<string, string>): number | null {
   const text = args.get("SOURCE_DATE_EPOCH");
   if (text === undefined || text === "") return null;
   if (/^\d{1,11}$/.test(text)) return Number(text);

@@ -5,7 +5,7 @@ import type { FileTree } from "../../platform/archives.ts";
 import type { HostPlatform } from "../images/host_platform.ts";
 import type { ImageMaker, ImagePlan } from "../images/maker.ts";
 import { ImageError, type ImageStore, type StoredImage } from "../images/types.ts";
-import { automaticArgs, expandAt, globalArgsOf, latestOf, platformArgs } from "./args.ts";
+import { automaticArgs, expandAt, globalArgsOf, platformArgs, sourceDateEpochOf } from "./args.ts";
 import { emptyConfig } from "./config.ts";
 import { copyStep } from "./copy_step.ts";
 import { parseDockerfile, parseTrigger } from "./dockerfile/parse.ts";
@@ -87,7 +87,7 @@ export async function buildImage(parts: BuildParts, request: BuildRequest): Prom
         args,
         secrets: request.secrets ?? new Map(),
         globalArgs: globalArgsOf(dockerfile, args),
-        latest: latestOf(request.args),
+        latest: sourceDateEpochOf(request.args),
         openLayer,
       };
       const context = without(ignored, ownedByRoot(openLayer(request.directory)));

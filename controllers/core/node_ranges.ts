@@ -7,7 +7,7 @@ import { type Action, byCreation, eventsFor } from "./action.ts";
 const prefix = 24;
 const blockSize = 2 ** (32 - prefix);
 
-export function rangesOf({ spec }: Readonly<Node>): readonly string[] {
+export function podCidrsOf({ spec }: Readonly<Node>): readonly string[] {
   return spec?.podCIDRs?.length ? spec.podCIDRs : spec?.podCIDR ? [spec.podCIDR] : [];
 }
 
@@ -22,7 +22,7 @@ export function allocateRanges(
 ): Action[] {
   const { first, count } = blocksOf(pool);
   const taken = new Uint8Array(count);
-  for (const range of all.flatMap(rangesOf).map(parseCidr)) {
+  for (const range of all.flatMap(podCidrsOf).map(parseCidr)) {
     if (range?.address.width !== pool.address.width) continue;
     const held = blocksOf(range);
     taken.fill(1, Math.max(0, held.first - first), Math.max(0, held.first + held.count - first));

@@ -5,7 +5,7 @@ import { equalJson } from "../../api/json_value.ts";
 import { ipAddresses, serviceCidrs, services } from "../../api/resources.ts";
 import { addressRecord, isAddressRecord } from "../../api/service_addresses.ts";
 import { parseTime } from "../../api/time.ts";
-import { isIn, parseIp } from "../../base/ip.ts";
+import { isInAnyCidr, parseIp } from "../../base/ip.ts";
 import { type Action, byCreation, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
 
 const finalizer = "networking.k8s.io/service-cidr-finalizer";
@@ -46,7 +46,7 @@ export function reconcileServiceCidr({ serviceCidr, all, addresses }: ServiceCid
 
 function covers(ranges: readonly Readonly<ServiceCIDR>[], address: string): boolean {
   const ip = parseIp(address);
-  return ip !== undefined && ranges.some(({ spec }) => isIn(ip, ...spec?.cidrs ?? []));
+  return ip !== undefined && ranges.some(({ spec }) => isInAnyCidr(ip, ...spec?.cidrs ?? []));
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Aggregates the members' statuses into the template's, so that tools that wait for a rollout work on the hub. */
 import { type Condition, type NewCondition, setConditions } from "../../api/conditions.ts";
-import { clone, dig, items, type Json, record, text, whole } from "../../api/json_value.ts";
+import { clone, dig, items, type Json, numberOrZero, record, text } from "../../api/json_value.ts";
 import { formatTime } from "../../api/time.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import type { Kind, MemberStatus, Template } from "../types.ts";
@@ -89,7 +89,7 @@ export function aggregate(aggregation: Aggregation): Json | undefined {
   const generation = isObserved(aggregation) ? template.metadata?.generation : undefined;
   if (fields === undefined) return slowest && customStatus(aggregation, slowest, counted, generation);
   const status: Json = {
-    ...Object.fromEntries(fields.map((field) => [field, sum(counted.map((each) => whole(each[field])))])),
+    ...Object.fromEntries(fields.map((field) => [field, sum(counted.map((each) => numberOrZero(each[field])))])),
     ...omitUndefined({ observedGeneration: generation ?? own["observedGeneration"] }),
     ...pick(slowest, ["currentRevision", "updateRevision"]),
   };
@@ -121,7 +121,8 @@ function isStalled({ status }: Report): boolean {
 function isObserved({ kind, reports, isScheduled, isDivided }: Aggregation): boolean {
   const targets = reports.filter(({ isTarget }) => isTarget);
   if (!isScheduled || targets.length === 0 || targets.some(({ health }) => health === "Unknown")) return false;
-  const hasSurplus = ({ status, share }: Report) => whole(status?.["updatedReplicas"] ?? status?.["replicas"]) > share;
+  const hasSurplus = ({ status, share }: Report) =>
+    numberOrZero(status?.["updatedReplicas"] ?? status?.["replicas"]) > share;
   const mayHide = kind.scale !== undefined && (reports.some(hasSurplus) || (!isDivided && targets.length > 1));
   return !mayHide || targets.every(({ health }) => health === "Healthy") || targets.some(isStalled);
 }
@@ -158,13 +159,15 @@ function customStatus(
   const own = record(template["status"]);
   if (kind.scale !== undefined) {
     const path = kind.scale.status.slice(1);
-    setPath(status, path, sum(all.map((each) => whole(dig(each, ...path)))));
-    if ("readyReplicas" in status) status["readyReplicas"] = sum(all.map((each) => whole(each["readyReplicas"])));
+    setPath(status, path, sum(all.map((each) => numberOrZero(dig(each, ...path)))));
+    if ("readyReplicas" in status) {
+      status["readyReplicas"] = sum(all.map((each) => numberOrZero(each["readyReplicas"])));
+    }
   }
   const conditions = items(status["conditions"]).map(record);
   for (const part of [status, ...conditions].filter((each) => "observedGeneration" in each)) {
     const before = part === status ? own : conditionIn(own, text(part["type"]));
-    part["observedGeneration"] = generation ?? whole(before["observedGeneration"]);
+    part["observedGeneration"] = generation ?? numberOrZero(before["observedGeneration"]);
   }
   const unknown = reports.find(({ isTarget, health }) => isTarget && health === "Unknown");
   if (unknown !== undefined && holds(status, "Ready")) {
@@ -182,8 +185,8 @@ function jobStatus(own: Json, reports: readonly Report[], now: number): Json | u
   const statuses = reports.flatMap(({ status }) => status === undefined ? [] : [status]);
   const startTime = own["startTime"] ?? times(statuses, "startTime")[0];
   if (holds(own, "Complete") || holds(own, "Failed") || startTime === undefined) return undefined;
-  const total = (field: string) => sum(statuses.map((status) => whole(status[field])));
-  const atLeastOwn = (field: string) => Math.max(total(field), whole(own[field]));
+  const total = (field: string) => sum(statuses.map((status) => numberOrZero(status[field])));
+  const atLeastOwn = (field: string) => Math.max(total(field), numberOrZero(own[field]));
   const counts = { startTime, succeeded: atLeastOwn("succeeded"), failed: atLeastOwn("failed") };
   const targets = reports.filter(({ isTarget }) => isTarget);
   if (!targets.every(({ status }) => holds(status, "Complete") || holds(status, "Failed"))) {

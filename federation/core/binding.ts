@@ -101,7 +101,7 @@ export function settingsOf(spec: Readonly<PropagationSettings>): PropagationSett
  * @param works the template's Works that are not being removed
  * @param settings the settings of the template's policy, if it has one
  */
-export function recall(
+export function recoverBindingSpec(
   existing: Readonly<BindingSpec> | undefined,
   works: readonly Readonly<Work>[],
   settings: PropagationSettings | undefined,
@@ -129,7 +129,7 @@ export interface BindingInput {
   readonly kind: Kind;
   readonly template: Readonly<Template>;
   readonly existing: Readonly<ResourceBinding> | undefined;
-  /** The result of {@linkcode recall}. */
+  /** The result of {@linkcode recoverBindingSpec}. */
   readonly previous: Omit<BindingSpec, "resource">;
   /** The policy that selects the template, with its decision. */
   readonly claim: { readonly policy: Readonly<PropagationPolicy>; readonly decision: Decision } | undefined;

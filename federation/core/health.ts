@@ -1,5 +1,5 @@
 /** Checks whether an object in a member is healthy, and whether it has drifted from what the hub applied. */
-import { dig, isRecord, items, record, whole } from "../../api/json_value.ts";
+import { dig, isRecord, items, numberOrZero, record } from "../../api/json_value.ts";
 import type { Health, Kind, Template } from "../types.ts";
 import { keyOfKind, replicasOf } from "./kinds.ts";
 
@@ -34,7 +34,7 @@ export function healthOf(kind: Kind, object: Readonly<Template>): Health {
 function isHealthy(kind: Kind, object: Readonly<Template>, status: Record<string, unknown>): boolean {
   const wanted = replicasOf(kind, object);
   const allAre = (count: number | undefined, ...fields: string[]) =>
-    fields.every((field) => whole(status[field]) === count);
+    fields.every((field) => numberOrZero(status[field]) === count);
   switch (keyOfKind(kind.info)) {
     case "apps/Deployment":
       return allAre(wanted, "replicas", "updatedReplicas", "availableReplicas");
@@ -42,15 +42,15 @@ function isHealthy(kind: Kind, object: Readonly<Template>, status: Record<string
       const strategy = dig(object, "spec", "updateStrategy");
       const exempt = dig(strategy, "type") === "OnDelete"
         ? Infinity
-        : whole(dig(strategy, "rollingUpdate", "partition"));
+        : numberOrZero(dig(strategy, "rollingUpdate", "partition"));
       return allAre(wanted, "replicas", "availableReplicas") &&
-        whole(status["updatedReplicas"]) >= (wanted ?? 0) - exempt;
+        numberOrZero(status["updatedReplicas"]) >= (wanted ?? 0) - exempt;
     }
     case "apps/ReplicaSet":
     case "/ReplicationController":
       return allAre(wanted, "replicas", "availableReplicas");
     case "apps/DaemonSet":
-      return allAre(whole(status["desiredNumberScheduled"]), "updatedNumberScheduled", "numberAvailable");
+      return allAre(numberOrZero(status["desiredNumberScheduled"]), "updatedNumberScheduled", "numberAvailable");
     case "batch/Job":
       return !holds(status, "Failed");
     case "/Pod":
@@ -62,7 +62,7 @@ function isHealthy(kind: Kind, object: Readonly<Template>, status: Record<string
   }
   if (!kind.isCustom) return true;
   const isScaled = kind.scale === undefined || wanted === undefined ||
-    whole(dig(object, ...kind.scale.status)) === wanted;
+    numberOrZero(dig(object, ...kind.scale.status)) === wanted;
   const ready = conditionIn(status, "Ready")["status"];
   // Many operators report Ready=False for a workload that is scaled to zero.
   return isScaled && (ready === undefined || ready === "True" || wanted === 0);

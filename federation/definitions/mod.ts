@@ -1,12 +1,11 @@
 /** These objects must exist before the hub's controllers start: Karmada's CRDs, and the roles that may read them. */
-import { type Manifest, manifest, partOfRole, rule } from "../../addons/common/manifests.ts";
+import { aggregatedRole, type Manifest, manifest, rule } from "../../addons/common/manifests.ts";
 import { namespaces } from "../../api/resources.ts";
 import { credentialsNamespace, executionNamespace } from "../core/names.ts";
 import * as resources from "../resources.ts";
 import { multiclusterDefinitions } from "./multicluster.ts";
 import { overrideSpec, propagationSpec } from "./policies.ts";
 import {
-  about,
   anyObject,
   boolean,
   conditionColumn,
@@ -24,6 +23,7 @@ import {
   taintEffect,
   text,
   time,
+  withDescription,
 } from "./schema.ts";
 
 const definition = definer();
@@ -57,22 +57,22 @@ const cluster = object({
   }),
 });
 
-const propagationPolicy = about(
+const propagationPolicy = withDescription(
   "Selects objects of the hub, and says which members get them.",
   object({ "spec!": propagationSpec, status: object({ conditions }) }),
 );
-const overridePolicy = about("Changes objects on their way to a member.", object({ "spec!": overrideSpec }));
+const overridePolicy = withDescription("Changes objects on their way to a member.", object({ "spec!": overrideSpec }));
 
 /** Slashes are forbidden, because they could make the template key collide with another object's. */
 const keyPart = text(1_024, "[^/]+");
 const reference = object({ "apiVersion!": string, "kind!": keyPart, namespace: string, "name!": keyPart, uid: string });
 
 // Only the hub writes bindings and Works, and often, so these schemas cover only fields that are read unchecked.
-const binding = about(
+const binding = withDescription(
   "The hub's decision on where one object goes.",
   object({ "spec!": { ...object({ "resource!": reference }), ...anyObject }, status: anyObject }),
 );
-const work = about(
+const work = withDescription(
   "One object as one member gets it.",
   object({
     "spec!": object({
@@ -81,13 +81,13 @@ const work = about(
       preserveResourcesOnDeletion: boolean,
       "resource!": string,
       replicas: count,
-      removing: about("The object is being deleted from the member.", boolean),
+      removing: withDescription("The object is being deleted from the member.", boolean),
     }),
     status: anyObject,
   }),
 );
 
-const rebalancer = about(
+const rebalancer = withDescription(
   "Places workloads anew, without regard to where they are.",
   object({
     "spec!": object({ "workloads!": { ...listOf(reference), minItems: 1 }, ttlSecondsAfterFinished: count }),
@@ -106,7 +106,7 @@ export function hubObjects(): Manifest[] {
   const { propagationPolicies: policies, resourceBindings: bindings } = resources;
   return [
     manifest(namespaces, { name: credentialsNamespace }),
-    definition(resources.clusters, about("A member of the federation.", cluster), {
+    definition(resources.clusters, withDescription("A member of the federation.", cluster), {
       Version: ".status.kubernetesVersion",
       Mode: ".spec.syncMode",
       Ready: conditionColumn("Ready"),
@@ -124,11 +124,11 @@ export function hubObjects(): Manifest[] {
     definition(resources.workloadRebalancers, rebalancer, {}),
     ...multiclusterDefinitions,
     // The default roles exclude Works, which hold copies of Secrets, and overrides, whose results bypass hub admission.
-    partOfRole("view", "system:federation-reader", [
+    aggregatedRole("view", "system:federation-reader", [
       rule("get list watch", policies.group, policies.resource),
       rule("get list watch", bindings.group, bindings.resource),
     ]),
-    partOfRole("edit", "system:federation-writer", [
+    aggregatedRole("edit", "system:federation-writer", [
       rule("create delete deletecollection patch update", policies.group, policies.resource),
     ]),
   ];

@@ -4,7 +4,6 @@ import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { multiclusterVersions, serviceExports, serviceImports } from "../../api/multicluster.ts";
 import { customResourceDefinitions } from "../../api/resources.ts";
 import {
-  about,
   conditionColumn,
   conditions,
   definer,
@@ -15,16 +14,17 @@ import {
   oneOf,
   string,
   stringMap,
+  withDescription,
 } from "./schema.ts";
 
 const definition = definer();
 
-const exportSchema = about(
+const exportSchema = withDescription(
   "Makes the Service of the same name available to the other clusters of the federation.",
   object({
     spec: object({
-      exportedLabels: about("Labels for the ServiceImports.", stringMap),
-      exportedAnnotations: about("Annotations for the ServiceImports.", stringMap),
+      exportedLabels: withDescription("Labels for the ServiceImports.", stringMap),
+      exportedAnnotations: withDescription("Annotations for the ServiceImports.", stringMap),
     }),
     status: object({ conditions }),
   }),
@@ -32,13 +32,13 @@ const exportSchema = about(
 
 const port = object({ name: string, protocol: string, appProtocol: string, "port!": integer(1, 65_535) });
 
-const importSchema = about(
+const importSchema = withDescription(
   "A Service that clusters of the federation export. Its name is NAME.NAMESPACE.svc.clusterset.local.",
   object({
     spec: object({
       "type!": oneOf("ClusterSetIP", "Headless"),
       "ports!": { type: "array", items: port },
-      ips: about("Its addresses in this cluster.", list(string, 2)),
+      ips: withDescription("Its addresses in this cluster.", list(string, 2)),
       ipFamilies: list(string, 2),
       sessionAffinity: string,
       sessionAffinityConfig: object({ clientIP: object({ timeoutSeconds: integer(0) }) }),

@@ -1,7 +1,6 @@
 /** The specs of propagation and override policies, with Karmada's defaults. */
 import { applicationTolerationSeconds, failbackAfterSeconds } from "../limits.ts";
 import {
-  about,
   affinityFields,
   anyObject,
   anyValue,
@@ -20,7 +19,8 @@ import {
   stringMap,
   strings,
   text,
-  usually,
+  withDefault,
+  withDescription,
 } from "./schema.ts";
 
 const affinity = object(affinityFields);
@@ -36,9 +36,9 @@ const toleration = object({
 const spreadConstraint = refusing(
   { spreadByLabel: string },
   object({
-    spreadByField: usually("cluster", oneOf("cluster", "zone", "region", "provider")),
-    minGroups: usually(1, count),
-    maxGroups: about("0 or absent: no limit.", count),
+    spreadByField: withDefault("cluster", oneOf("cluster", "zone", "region", "provider")),
+    minGroups: withDefault(1, count),
+    maxGroups: withDescription("0 or absent: no limit.", count),
   }, [
     "!has(self.maxGroups) || self.maxGroups == 0 || self.maxGroups >= self.minGroups",
     "maxGroups must not be less than minGroups",
@@ -46,8 +46,8 @@ const spreadConstraint = refusing(
 );
 
 const replicaScheduling = object({
-  replicaSchedulingType: usually("Divided", oneOf("Duplicated", "Divided")),
-  replicaDivisionPreference: about("Default: Weighted.", oneOf("Aggregated", "Weighted")),
+  replicaSchedulingType: withDefault("Divided", oneOf("Duplicated", "Divided")),
+  replicaDivisionPreference: withDescription("Default: Weighted.", oneOf("Aggregated", "Weighted")),
   weightPreference: object({
     staticWeightList: listOf(object({ "targetCluster!": affinity, "weight!": integer(1) })),
     dynamicWeight: oneOf("AvailableReplicas"),
@@ -65,34 +65,40 @@ const placement = refusing(
     "clusterAffinity",
     "clusterAffinities",
     object({
-      clusterAffinity: about("The members that may get the objects. Default: all.", affinity),
-      clusterAffinities: about("Groups of members. The first that fits is used.", listOf(affinityTerm, "affinityName")),
+      clusterAffinity: withDescription("The members that may get the objects. Default: all.", affinity),
+      clusterAffinities: withDescription(
+        "Groups of members. The first that fits is used.",
+        listOf(affinityTerm, "affinityName"),
+      ),
       clusterTolerations: listOf(toleration),
       spreadConstraints: listOf(spreadConstraint),
-      replicaScheduling: about("Without it, every member runs all replicas.", replicaScheduling),
+      replicaScheduling: withDescription("Without it, every member runs all replicas.", replicaScheduling),
     }),
   ),
 );
 
 const clusterFailover = object({
-  purgeMode: usually("Gracefully", oneOf("Directly", "Gracefully")),
-  moveStateful: about("StatefulSets and workloads with claims move too, without their data.", boolean),
-  failback: about("False leaves replicas where a failover put them.", boolean),
-  failbackAfterSeconds: about(
+  purgeMode: withDefault("Gracefully", oneOf("Directly", "Gracefully")),
+  moveStateful: withDescription("StatefulSets and workloads with claims move too, without their data.", boolean),
+  failback: withDescription("False leaves replicas where a failover put them.", boolean),
+  failbackAfterSeconds: withDescription(
     `How long a member must be Ready before replicas return. Default: ${failbackAfterSeconds}.`,
     count,
   ),
 });
 
 const applicationFailover = object({
-  "decisionConditions!": object({ tolerationSeconds: usually(applicationTolerationSeconds, count) }),
-  purgeMode: usually("Gracefully", oneOf("Directly", "Gracefully", "Never", "Immediately", "Graciously")),
+  "decisionConditions!": object({ tolerationSeconds: withDefault(applicationTolerationSeconds, count) }),
+  purgeMode: withDefault("Gracefully", oneOf("Directly", "Gracefully", "Never", "Immediately", "Graciously")),
   gracePeriodSeconds: integer(1),
 });
 
 const failover = object({
-  cluster: about("Moves replicas out of a silent member.", refusing({ statePreservation: anyObject }, clusterFailover)),
-  application: about(
+  cluster: withDescription(
+    "Moves replicas out of a silent member.",
+    refusing({ statePreservation: anyObject }, clusterFailover),
+  ),
+  application: withDescription(
     "Moves replicas out of a member in which they are unhealthy.",
     refusing({ statePreservation: anyObject }, applicationFailover),
   ),
@@ -103,13 +109,13 @@ export const propagationSpec: Schema = refusing(
   object({
     "resourceSelectors!": { ...listOf(resourceSelector), minItems: 1 },
     placement,
-    propagateDeps: about("ConfigMaps, Secrets, claims and service accounts follow the workload.", boolean),
-    priority: usually(0, integer(-(2 ** 31))),
-    preemption: usually("Never", oneOf("Always", "Never")),
+    propagateDeps: withDescription("ConfigMaps, Secrets, claims and service accounts follow the workload.", boolean),
+    priority: withDefault(0, integer(-(2 ** 31))),
+    preemption: withDefault("Never", oneOf("Always", "Never")),
     failover,
-    conflictResolution: about(
+    conflictResolution: withDescription(
       "What happens when a member has the object already.",
-      usually("Abort", oneOf("Abort", "Overwrite")),
+      withDefault("Abort", oneOf("Abort", "Overwrite")),
     ),
     suspension: atMostOneOf(
       "dispatching",
@@ -117,7 +123,7 @@ export const propagationSpec: Schema = refusing(
       object({ dispatching: boolean, dispatchingOnClusters: object({ clusterNames: strings }) }),
     ),
     preserveResourcesOnDeletion: boolean,
-    schedulerName: usually("default-scheduler", oneOf("default-scheduler")),
+    schedulerName: withDefault("default-scheduler", oneOf("default-scheduler")),
     association: checked(boolean, ["!self", "association is not supported by this federation: use propagateDeps"]),
   }),
 );
@@ -145,7 +151,7 @@ const overriders = refusing(
 );
 
 export const overrideSpec: Schema = object({
-  resourceSelectors: about("Default: all objects.", listOf(resourceSelector)),
+  resourceSelectors: withDescription("Default: all objects.", listOf(resourceSelector)),
   overrideRules: listOf(object({ targetCluster: affinity, "overriders!": overriders })),
   targetCluster: affinity,
   overriders,

@@ -1,5 +1,14 @@
 /** The schemas that several of Karmada's kinds share. */
-import { about, checked, integer, list, object, oneOf, type Schema, string } from "../../addons/common/definitions.ts";
+import {
+  checked,
+  integer,
+  list,
+  object,
+  oneOf,
+  type Schema,
+  string,
+  withDescription,
+} from "../../addons/common/definitions.ts";
 import { maxPolicyItems } from "../limits.ts";
 
 export * from "../../addons/common/definitions.ts";
@@ -22,7 +31,7 @@ export function listOf(items: Schema, key?: string): Schema {
 export function refusing(refused: Readonly<Record<string, Schema>>, schema: Schema): Schema {
   const fields = Object.entries(refused).map(([name, type]) => [
     name,
-    about("Not supported.", checked(type, ["false", `${name} is not supported by this federation`])),
+    withDescription("Not supported.", checked(type, ["false", `${name} is not supported by this federation`])),
   ]);
   return { ...schema, properties: { ...schema["properties"] as Schema, ...Object.fromEntries(fields) } };
 }

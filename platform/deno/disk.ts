@@ -1,4 +1,4 @@
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { mountsBelow } from "../../base/mountinfo.ts";
 import { KeyedMutex, Mutex } from "../async/mod.ts";
@@ -237,7 +237,7 @@ function openScratch(directory: string, writeBack: WriteBack): Scratch {
     read(offset, length) {
       return mappedNow("read a scratch file", () => {
         file.seekSync(offset, Deno.SeekMode.Start);
-        const bytes = brief.take(length);
+        const bytes = shortLivedPool.take(length);
         for (let filled = 0; filled < length;) {
           const count = file.readSync(filled === 0 ? bytes : bytes.subarray(filled));
           if (count === null) throw new DiskError("io", `Cannot read a scratch file: it ends at ${offset + filled}`);

@@ -1,4 +1,4 @@
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 import { NetworkError } from "../mod.ts";
 
 const headerBytes = 4;
@@ -33,7 +33,7 @@ export class FrameReader {
       if (this.idle) {
         const end = this.#wholeFrame(chunk, at);
         if (end > 0) {
-          onFrame(brief.copy(chunk.subarray(at + headerBytes, end)));
+          onFrame(shortLivedPool.copy(chunk.subarray(at + headerBytes, end)));
           at = end;
           continue;
         }
@@ -65,7 +65,7 @@ export class FrameReader {
   }
 
   #newBody(): Uint8Array {
-    return brief.take(this.#checkLength(lengthAt(this.#header, 0)));
+    return shortLivedPool.take(this.#checkLength(lengthAt(this.#header, 0)));
   }
 
   #checkLength(length: number): number {

@@ -9,7 +9,7 @@ import { type FlowControl, listenTls, peerOf, takeFlowControl } from "./tls_serv
 import { type Beginning, readBeginning } from "./upgraded.ts";
 
 /** The TLS proxy's state for one connection to the backend server. */
-export interface Behind {
+export interface BackendConnection {
   readonly caller: Caller;
   readonly times: RequestTimes;
 }
@@ -17,7 +17,7 @@ export interface Behind {
 export interface Front {
   readonly port: number;
   /** Looks up a backend connection by its source address. Returns undefined if the TLS proxy did not open it. */
-  behind(sourceHost: string, sourcePort: number): Behind | undefined;
+  behind(sourceHost: string, sourcePort: number): BackendConnection | undefined;
   /** Stops accepting new connections, and leaves existing ones open. */
   stopAccepting(): Promise<void>;
   /** Destroys every connection, and resolves when all have closed. */
@@ -69,7 +69,7 @@ function sourceHost(): string {
 class TlsFront {
   readonly #options: FrontOptions;
   readonly #identify: (socket: TLSSocket) => Identified;
-  readonly #behind = new Map<string, Behind>();
+  readonly #behind = new Map<string, BackendConnection>();
   /** The close time of each recently used source address, oldest first. */
   readonly #quarantine = new Map<string, number>();
   readonly #sockets = new Set<Socket>();
@@ -85,7 +85,7 @@ class TlsFront {
     else this.#identify = identifyBy(tls.ca, proxyCa);
   }
 
-  behind(host: string, port: number): Behind | undefined {
+  behind(host: string, port: number): BackendConnection | undefined {
     return this.#behind.get(`${host}:${port}`);
   }
 

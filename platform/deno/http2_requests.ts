@@ -1,4 +1,4 @@
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 import { BytesRequest, BytesResponse, PartsResponse } from "../bytes_response.ts";
 import { headerLines } from "../header_lines.ts";
 import { errorCode, type Field, Http2Connection, type Http2Stream } from "../http2/mod.ts";
@@ -77,7 +77,7 @@ function receive(
 
 /** Buffers a short request body, because a Request built from bytes is much cheaper than one built from a stream. */
 function bufferBody(stream: Http2Stream, expected: number, then: (body: Uint8Array<ArrayBuffer>) => void): void {
-  const body = brief.take(expected);
+  const body = shortLivedPool.take(expected);
   let length = 0;
   // The connection already enforces content-length, so `body` cannot overflow.
   stream.onData = (bytes, ended) => {

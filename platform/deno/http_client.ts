@@ -3,8 +3,8 @@ import { tcpAddress } from "../address.ts";
 import {
   maxConnectionsPerClient,
   maxKnownOrigins,
-  maxSentAway,
   maxStreamsPerConnection,
+  maxUnprocessedRetries,
   webSocketOpenMs,
 } from "../limits.ts";
 import type { Link, LinkFaults } from "../faults/links.ts";
@@ -36,7 +36,9 @@ async function fetchWithRetry(url: string, init: RequestInit & { client: Deno.Ht
     try {
       return await fetch(url, init);
     } catch (error) {
-      if (!wasUnprocessed(error) || retries >= maxSentAway || init.body instanceof ReadableStream) throw error;
+      if (!wasUnprocessed(error) || retries >= maxUnprocessedRetries || init.body instanceof ReadableStream) {
+        throw error;
+      }
     }
   }
 }

@@ -3,7 +3,7 @@ import { parseAddress, tcpAddress } from "../address.ts";
 import { drainMs, lingerMs } from "../limits.ts";
 import { type HttpListener, type HttpServeOptions, type Log, NetworkError, type RequestContext } from "../mod.ts";
 import type { Caller } from "./authorities.ts";
-import type { Behind, Front } from "./front.ts";
+import type { BackendConnection, Front } from "./front.ts";
 import type { Time } from "./request_times.ts";
 import { webSocketChannel } from "./web_socket.ts";
 import { nodeWire } from "./wire.ts";
@@ -44,7 +44,9 @@ class InFlight {
 /**
  * Identifies the caller by source address, or returns undefined to reject it. Without `times` there are no timeouts.
  */
-type CallerLookup = (remote: Deno.NetAddr) => (Pick<Behind, "caller"> & Partial<Behind>) | undefined;
+type CallerLookup = (
+  remote: Deno.NetAddr,
+) => (Pick<BackendConnection, "caller"> & Partial<BackendConnection>) | undefined;
 
 interface RunningServer {
   readonly server: Deno.HttpServer<Deno.NetAddr>;
@@ -60,7 +62,7 @@ function startServer(
   log: Log,
 ): RunningServer {
   const controller = new AbortController();
-  async function handle(request: Request, caller: Caller, times?: Behind["times"]): Promise<Response> {
+  async function handle(request: Request, caller: Caller, times?: BackendConnection["times"]): Promise<Response> {
     inFlight.enter();
     const upgrade: typeof upgradeWebSocket = (asking, protocol) => {
       times?.release();
@@ -92,7 +94,7 @@ function startServer(
 }
 
 /** Tracks a request for timeouts. `completed` settles when the response has been written or has failed. */
-function timed(times: Behind["times"], completed: Promise<void>): void {
+function timed(times: BackendConnection["times"], completed: Promise<void>): void {
   const ended = (): void => times.ended();
   times.begun();
   completed.then(ended, ended);

@@ -1,7 +1,7 @@
 import { ConnectionError, errorCode } from "./frames.ts";
 
 /** A token bucket that limits frames which cost work but make no progress, such as stream resets. */
-export class Allowance {
+export class TokenBucket {
   readonly #burst: number;
   readonly #perSecond: number;
   readonly #now: () => number;

@@ -18,7 +18,7 @@ import { HpackDecoder, HpackEncoder, HpackError } from "./hpack.ts";
 import type { Field } from "./hpack_table.ts";
 import { http2Limits } from "./limits.ts";
 import { contentLength, malformed, type MessageKind } from "./messages.ts";
-import { Allowance } from "./allowance.ts";
+import { TokenBucket } from "./allowance.ts";
 import { Outbox } from "./outbox.ts";
 import { Http2Stream, type StreamPort } from "./stream.ts";
 
@@ -62,7 +62,7 @@ export class Http2Connection {
   /** Streams with data to send, served round-robin. */
   #ready: Http2Stream[] = [];
   readonly #resetByUs = new Set<number>();
-  readonly #nuisance: Allowance;
+  readonly #nuisance: TokenBucket;
   readonly #port: StreamPort;
   #prefaceLeft: number;
   #settingsSeen = false;
@@ -87,7 +87,7 @@ export class Http2Connection {
     this.#server = options.role === "server";
     this.#prefaceLeft = this.#server ? preface.length : 0;
     this.#nextStream = this.#server ? 2 : 1;
-    this.#nuisance = new Allowance(
+    this.#nuisance = new TokenBucket(
       options.nuisanceBurst ?? http2Limits.nuisanceBurst,
       http2Limits.nuisancePerSecond,
       options.now,

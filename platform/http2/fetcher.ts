@@ -1,4 +1,4 @@
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 import { wholeResponse } from "../bytes_response.ts";
 import { http2GatheredAnswerBytes, maxConnectionsPerClient, maxStreamsPerConnection } from "../limits.ts";
 import { NetworkError } from "../mod.ts";
@@ -116,7 +116,7 @@ function bufferedBodyReader(
   resolve: (response: Response) => void,
   fail: (error: unknown) => void,
 ): BodyReader {
-  const whole = brief.take(stream.expectedBytes ?? 0);
+  const whole = shortLivedPool.take(stream.expectedBytes ?? 0);
   let length = 0;
   return {
     fail,
@@ -143,7 +143,7 @@ function streamingBodyReader(
       while (queue.length === 0 && end === "not yet") await new Promise<void>((resolve) => wake = resolve);
       const [first] = queue;
       if (first === undefined) return typeof end === "object" ? controller.error(end.error) : controller.close();
-      const chunk = queue.length === 1 ? first : brief.concat(queue);
+      const chunk = queue.length === 1 ? first : shortLivedPool.concat(queue);
       queue.length = 0;
       if (!stream.closed) stream.taken(chunk.length);
       controller.enqueue(chunk);
@@ -153,7 +153,7 @@ function streamingBodyReader(
   resolve(new Response(body, init));
   return {
     take(bytes, last) {
-      if (bytes.length > 0) queue.push(brief.copy(bytes));
+      if (bytes.length > 0) queue.push(shortLivedPool.copy(bytes));
       if (last) end = "in order";
       wake();
     },

@@ -1,4 +1,4 @@
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 import { http2Limits } from "./limits.ts";
 
 /** Frame types (RFC 9113 6). Unknown ones are ignored. */
@@ -78,7 +78,7 @@ export interface Frame {
 const headerBytes = 9;
 
 export function encodeFrame(type: number, flags: number, streamId: number, payload: Uint8Array): Uint8Array {
-  const frame = brief.take(headerBytes + payload.length);
+  const frame = shortLivedPool.take(headerBytes + payload.length);
   writeHead(frame, type, flags, streamId, payload.length);
   frame.set(payload, headerBytes);
   return frame;
@@ -86,7 +86,7 @@ export function encodeFrame(type: number, flags: number, streamId: number, paylo
 
 /** Encodes the frame header for a payload that is not copied. */
 export function encodeHead(type: number, flags: number, streamId: number, length: number): Uint8Array {
-  const head = brief.take(headerBytes);
+  const head = shortLivedPool.take(headerBytes);
   writeHead(head, type, flags, streamId, length);
   return head;
 }

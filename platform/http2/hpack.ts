@@ -1,4 +1,4 @@
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 import { fromLatin1, toLatin1 } from "../../base/bytes.ts";
 import { DynamicTable, type Field, fieldSize, staticTable } from "./hpack_table.ts";
 import { decodeHuffman, encodeHuffman, huffmanLength } from "./huffman.ts";
@@ -164,7 +164,7 @@ export class HpackEncoder {
       this.#smallest = null;
     }
     for (const field of fields) this.#field(field);
-    const block = brief.take(this.#out.length);
+    const block = shortLivedPool.take(this.#out.length);
     block.set(this.#out);
     return block;
   }

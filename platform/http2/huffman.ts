@@ -1,4 +1,4 @@
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 
 /**
  * The code length of each symbol in HPACK's Huffman code (RFC 7541 Appendix B). The code is canonical, so the lengths
@@ -63,7 +63,7 @@ export function huffmanLength(text: Uint8Array): number {
 }
 
 export function encodeHuffman(text: Uint8Array): Uint8Array {
-  const out = brief.take(huffmanLength(text));
+  const out = shortLivedPool.take(huffmanLength(text));
   let position = 0;
   let pending = 0; // Holds up to 37 bits, too many for JavaScript's shifts.
   let bits = 0;
@@ -85,7 +85,7 @@ export function encodeHuffman(text: Uint8Array): Uint8Array {
 
 /** Returns null for invalid input: an end-of-string symbol, or padding that exceeds 7 bits or is not all ones. */
 export function decodeHuffman(bytes: Uint8Array): Uint8Array | null {
-  const out = brief.take(Math.floor((bytes.length * 8) / 5) + 1);
+  const out = shortLivedPool.take(Math.floor((bytes.length * 8) / 5) + 1);
   let size = 0;
   let word = 0;
   let length = 0;

@@ -1,4 +1,4 @@
-import { brief } from "../../base/byte_pool.ts";
+import { shortLivedPool } from "../../base/byte_pool.ts";
 import { toError } from "../../base/errors.ts";
 import { http2Limits } from "./limits.ts";
 
@@ -81,7 +81,7 @@ export class Outbox {
   /** Concatenates `parts`. Large results reuse one buffer to avoid page faults, and are valid until the next write. */
   #joined(parts: readonly Uint8Array[], length: number): Uint8Array {
     if (length <= http2Limits.transportSmallWriteBytes || length > http2Limits.transportWriteBytes) {
-      return brief.concat(parts);
+      return shortLivedPool.concat(parts);
     }
     this.#buffer ??= new Uint8Array(http2Limits.transportWriteBytes);
     let at = 0;

@@ -147,7 +147,13 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
   const fromPod = (is: "in" | "outside") => nft.inSet([sender, sender], is, "pods");
   const sets = new Map<string, nft.SetShape>([["pods", { key: [sender, receiver] }]]);
   const picks = [...maps].map(([name, { clients, size }]) => {
-    const key = [...clients === "pods" ? [nft.senderBlock] : [], receiver, nft.protocol, nft.port, nft.lot(size)];
+    const key = [
+      ...clients === "pods" ? [nft.senderBlock] : [],
+      receiver,
+      nft.protocol,
+      nft.port,
+      nft.randomNumber(size),
+    ];
     sets.set(name, { key, value: [receiver, nft.port] });
     return [...clients === "all" ? [] : fromPod(clients === "pods" ? "in" : "outside"), ...nft.redirectBy(key, name)];
   });
@@ -156,7 +162,9 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
   const toOutside = nft.address("to", "outside", cluster);
   /** Builds one rule per cluster range, matching DNATed connections whose original destination is in that range. */
   const ifOurs = (...rest: nft.Attribute[]) =>
-    own.map((cidr) => [...nft.wasRedirected(), ...nft.inSpan(nft.dialled, "in", spanOf(cidr) ?? nowhere), ...rest]);
+    own.map((
+      cidr,
+    ) => [...nft.wasRedirected(), ...nft.inSpan(nft.originalDestination, "in", spanOf(cidr) ?? nowhere), ...rest]);
   const chains = new Map<string, nft.Chain>([
     ["pick", { rules: picks }],
     ["prerouting", {

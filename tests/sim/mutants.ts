@@ -1,5 +1,5 @@
 import type { Disk, DiskFile, Platform } from "../../platform/mod.ts";
-import { createWrongRaft, passing } from "../../store/bugs.ts";
+import { createWrongRaft, delegateTo } from "../../store/bugs.ts";
 import type { MemberTesting } from "../../store/member.ts";
 import type { Ready, Save } from "../../store/raft/messages.ts";
 import { Raft, type RaftConfig, type RaftCore } from "../../store/raft/mod.ts";
@@ -77,7 +77,7 @@ function withoutSync(file: DiskFile): DiskFile {
 function promisingAtOnce(core: RaftCore): RaftCore {
   let pending: { real: Save; told: Save } | null = null;
   return {
-    ...passing(core),
+    ...delegateTo(core),
     ready(): Ready {
       const ready = core.ready();
       const real = ready.save;
@@ -96,7 +96,7 @@ function promisingAtOnce(core: RaftCore): RaftCore {
 function forgettingVotes(core: RaftCore): RaftCore {
   let pending: { real: Save; told: Save } | null = null;
   return {
-    ...passing(core),
+    ...delegateTo(core),
     ready(): Ready {
       const ready = core.ready();
       const real = ready.save;

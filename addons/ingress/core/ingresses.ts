@@ -7,9 +7,9 @@ import { readAnnotations } from "./annotations.ts";
 import { escaped, pathMatch } from "./paths.ts";
 import {
   compile,
-  confined,
   controllerName,
   findPort,
+  isolateErrors,
   type Lookup,
   oldestFirst,
   type Plan,
@@ -61,7 +61,7 @@ export function planIngresses(objects: IngressObjects, lookup: Lookup, plan: Pla
     const itsClass = named === undefined ? defaultClass : classes.get(named);
     if (itsClass?.spec?.controller === controllerName) {
       plan.statuses.set(source.uid, () => served);
-      confined(plan, source, () => {
+      isolateErrors(plan, source, () => {
         addRules(ingress, { source, lookup, warn }, gathered);
         addCertificates(ingress, { source, lookup, warn }, gathered);
       });

@@ -54,7 +54,7 @@ export function sourceOf(info: ResourceInfo, { metadata }: KubeObject): Source {
 }
 
 /** Runs `work` for one object and turns an exception into a warning, so that one bad object cannot break the plan. */
-export function confined(plan: Plan, about: Source, work: () => void): void {
+export function isolateErrors(plan: Plan, about: Source, work: () => void): void {
   try {
     work();
   } catch (error) {

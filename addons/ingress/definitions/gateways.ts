@@ -5,7 +5,7 @@ import * as s from "./schema.ts";
 function pending(types: readonly string[], fields: Record<string, s.Schema>): s.Schema {
   const waiting = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };
   const conditions = types.map((type) => ({ type, ...waiting, lastTransitionTime: "1970-01-01T00:00:00Z" }));
-  return s.usually({ conditions }, s.object({ conditions: s.usually(conditions, s.conditions), ...fields }));
+  return s.withDefault({ conditions }, s.object({ conditions: s.withDefault(conditions, s.conditions), ...fields }));
 }
 
 function texts(maxProperties: number, maxLength: number): s.Schema {
@@ -21,20 +21,20 @@ export const gatewayClass = s.object({
   status: pending(["Accepted"], { supportedFeatures: s.list(s.object({ "name!": s.string }), 64, "name") }),
 });
 
-const routeKinds = s.list(s.object({ group: s.usually(group, s.apiGroup), "kind!": s.kind }), 8);
+const routeKinds = s.list(s.object({ group: s.withDefault(group, s.apiGroup), "kind!": s.kind }), 8);
 const requirement = s.object({ "key!": s.string, "operator!": s.string, values: { type: "array", items: s.string } });
 const selector = s.object({
   matchLabels: { type: "object", additionalProperties: s.string },
   matchExpressions: { type: "array", items: requirement },
 });
 const namespaces = s.object({
-  from: s.usually("Same", s.oneOf("All", "Selector", "Same")),
+  from: s.withDefault("Same", s.oneOf("All", "Selector", "Same")),
   selector: { ...selector, "x-kubernetes-map-type": "atomic" },
 });
-const allowedRoutes = s.object({ kinds: routeKinds, namespaces: s.usually({ from: "Same" }, namespaces) });
+const allowedRoutes = s.object({ kinds: routeKinds, namespaces: s.withDefault({ from: "Same" }, namespaces) });
 
 const tls = s.object({
-  mode: s.usually("Terminate", s.oneOf("Terminate", "Passthrough")),
+  mode: s.withDefault("Terminate", s.oneOf("Terminate", "Passthrough")),
   certificateRefs: s.list(s.object(s.referenceTo({ group: "", kind: "Secret" })), 64),
   options: texts(16, 4096),
 }, [
@@ -44,12 +44,15 @@ const tls = s.object({
 
 const listener = s.object(
   {
-    "name!": s.about("What routes name as their sectionName.", s.domain),
+    "name!": s.withDescription("What routes name as their sectionName.", s.domain),
     "port!": s.port,
-    "protocol!": s.about("HTTP or HTTPS; other controllers may know more.", s.text(255)),
-    hostname: s.about("The requests that are this listener's. Absent: all that no other has.", s.hostname),
-    tls: s.about("Certificates of an HTTPS listener.", tls),
-    allowedRoutes: s.about("Which routes may attach.", s.usually({ namespaces: { from: "Same" } }, allowedRoutes)),
+    "protocol!": s.withDescription("HTTP or HTTPS; other controllers may know more.", s.text(255)),
+    hostname: s.withDescription("The requests that are this listener's. Absent: all that no other has.", s.hostname),
+    tls: s.withDescription("Certificates of an HTTPS listener.", tls),
+    allowedRoutes: s.withDescription(
+      "Which routes may attach.",
+      s.withDefault({ namespaces: { from: "Same" } }, allowedRoutes),
+    ),
   },
   [
     "!has(self.tls) || !(self.protocol in ['HTTP', 'TCP', 'UDP'])",
@@ -68,7 +71,7 @@ const listener = s.object(
 const alike = `a.port == b.port && a.protocol == b.protocol && ${s.optional("a.hostname")} == ${
   s.optional("b.hostname")
 }`;
-const addressType = s.usually("IPAddress", s.text(253));
+const addressType = s.withDefault("IPAddress", s.text(253));
 const wantedAddress = s.object({ type: addressType, value: s.orEmpty(s.text(253)) }, [
   "self.type != 'IPAddress' || !has(self.value) || isIP(self.value)",
   "value must be an IP address",
@@ -87,7 +90,7 @@ export const gateway = s.object({
       `self.all(a, self.exists_one(b, ${alike}))`,
       "Combination of port, protocol and hostname must be unique for each listener",
     ]),
-    addresses: s.about("Where it should answer. Absent: the controller chooses.", s.list(wantedAddress, 16)),
+    addresses: s.withDescription("Where it should answer. Absent: the controller chooses.", s.list(wantedAddress, 16)),
     infrastructure: s.object({
       labels: texts(8, 63),
       annotations: texts(8, 4096),
@@ -106,7 +109,10 @@ function kindsWith(more: Record<string, s.Schema>): s.Schema {
 
 export const referenceGrant = s.object({
   spec: s.object({
-    "from!": s.about("Who may refer.", kindsWith({ "namespace!": s.namespace })),
-    "to!": s.about("To what of this namespace; without a name, to all of that kind.", kindsWith({ name: s.name })),
+    "from!": s.withDescription("Who may refer.", kindsWith({ "namespace!": s.namespace })),
+    "to!": s.withDescription(
+      "To what of this namespace; without a name, to all of that kind.",
+      kindsWith({ name: s.name }),
+    ),
   }),
 });

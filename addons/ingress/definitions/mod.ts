@@ -3,25 +3,29 @@ import { type Manifest, manifest } from "../../common/manifests.ts";
 import * as api from "../core/gateway/objects.ts";
 import { gateway, gatewayClass, referenceGrant } from "./gateways.ts";
 import { grpcRoute, httpRoute } from "./routes.ts";
-import { about, type Schema } from "./schema.ts";
+import { type Schema, withDescription } from "./schema.ts";
 
 /** Returns the Gateway API 1.4 standard CRDs, except BackendTLSPolicy. The official ones may replace them. */
 export function gatewayDefinitions(): Manifest[] {
   const condition = (type: string) => ({ [type]: `.status.conditions[?(@.type=="${type}")].status` });
   const hostnames = { Hostnames: ".spec.hostnames" };
   return [
-    definition(api.gatewayClasses, about("Which controller serves a class of Gateways.", gatewayClass), {
+    definition(api.gatewayClasses, withDescription("Which controller serves a class of Gateways.", gatewayClass), {
       Controller: ".spec.controllerName",
       ...condition("Accepted"),
     }),
-    definition(api.gateways, about("An address with listeners, to which routes attach.", gateway), {
+    definition(api.gateways, withDescription("An address with listeners, to which routes attach.", gateway), {
       Class: ".spec.gatewayClassName",
       Address: ".status.addresses[*].value",
       ...condition("Programmed"),
     }),
-    definition(api.httpRoutes, about("Which HTTP requests go to which Services.", httpRoute), hostnames),
-    definition(api.grpcRoutes, about("Which gRPC calls go to which Services.", grpcRoute), hostnames),
-    definition(api.referenceGrants, about("Lets objects of other namespaces refer to this one's.", referenceGrant), {}),
+    definition(api.httpRoutes, withDescription("Which HTTP requests go to which Services.", httpRoute), hostnames),
+    definition(api.grpcRoutes, withDescription("Which gRPC calls go to which Services.", grpcRoute), hostnames),
+    definition(
+      api.referenceGrants,
+      withDescription("Lets objects of other namespaces refer to this one's.", referenceGrant),
+      {},
+    ),
   ];
 }
 

@@ -2,7 +2,7 @@ import { group } from "../core/gateway/objects.ts";
 import * as s from "./schema.ts";
 
 const headerName = s.text(256, "[-\\w!#$%&'*+.^\\x60|~]+");
-const matchType = s.usually("Exact", s.oneOf("Exact", "RegularExpression"));
+const matchType = s.withDefault("Exact", s.oneOf("Exact", "RegularExpression"));
 const pathText = s.orEmpty(s.text(1024));
 
 function valueMatches(maxLength: number): s.Schema {
@@ -22,7 +22,7 @@ const headerModifier = s.object({
   add: headers,
   remove: { ...s.list(s.string, 16), "x-kubernetes-list-type": "set" },
 });
-const fraction = s.object({ "numerator!": s.integer(0), denominator: s.usually(100, s.integer(1)) }, [
+const fraction = s.object({ "numerator!": s.integer(0), denominator: s.withDefault(100, s.integer(1)) }, [
   "self.numerator <= self.denominator",
   "numerator must be less than or equal to denominator",
 ]);
@@ -56,9 +56,16 @@ function ruleFields(filter: s.Schema, single: readonly string[][] = []): Record<
     `size(self.filter(f, f.type in ${JSON.stringify(types)})) < 2`,
     `${types.join(" or ")} filter cannot be repeated`,
   ]);
-  const filters = s.about("What is done to a request and its answer.", s.checked(s.list(filter, 16), ...checks));
-  const weighted = backendRef({ weight: s.usually(1, s.integer(0, 1_000_000)), filters });
-  return { name: s.domain, filters, backendRefs: s.about("Where requests go, by weight.", s.list(weighted, 16)) };
+  const filters = s.withDescription(
+    "What is done to a request and its answer.",
+    s.checked(s.list(filter, 16), ...checks),
+  );
+  const weighted = backendRef({ weight: s.withDefault(1, s.integer(0, 1_000_000)), filters });
+  return {
+    name: s.domain,
+    filters,
+    backendRefs: s.withDescription("Where requests go, by weight.", s.list(weighted, 16)),
+  };
 }
 
 function route(rules: s.Schema): s.Schema {
@@ -73,9 +80,9 @@ function route(rules: s.Schema): s.Schema {
   ]);
   return s.object({
     "spec!": s.object({
-      parentRefs: s.about("The Gateways, or their listeners, that it attaches to.", parentRefs),
-      hostnames: s.about("Absent: all of the listener's.", s.list(s.hostname, 16)),
-      rules: s.about("A rule applies when one of its matches does; the most specific match wins.", rules),
+      parentRefs: s.withDescription("The Gateways, or their listeners, that it attaches to.", parentRefs),
+      hostnames: s.withDescription("Absent: all of the listener's.", s.list(s.hostname, 16)),
+      rules: s.withDescription("A rule applies when one of its matches does; the most specific match wins.", rules),
     }),
     status: s.object({ "parents!": s.list(parent, 32) }),
   });
@@ -85,8 +92,8 @@ const everyPath = { type: "PathPrefix", value: "/" };
 const orPattern = (rule: string) => `self.type == 'RegularExpression' || ${rule}`;
 const path = s.object(
   {
-    type: s.usually("PathPrefix", s.oneOf("Exact", "PathPrefix", "RegularExpression")),
-    value: s.usually("/", pathText),
+    type: s.withDefault("PathPrefix", s.oneOf("Exact", "PathPrefix", "RegularExpression")),
+    value: s.withDefault("/", pathText),
   },
   [orPattern("self.value.startsWith('/')"), "value must be an absolute path and start with '/'"],
   [
@@ -99,7 +106,7 @@ const path = s.object(
   ],
 );
 const httpMatch = s.object({
-  path: s.usually(everyPath, path),
+  path: s.withDefault(everyPath, path),
   method: s.oneOf("GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"),
   headers: valueMatches(4096),
   queryParams: valueMatches(1024),
@@ -124,7 +131,7 @@ const httpFilter = s.union({
 });
 const httpRule = s.object({
   ...ruleFields(httpFilter, [["RequestRedirect", "URLRewrite"]]),
-  matches: s.usually([{ path: everyPath }], s.list(httpMatch, 64)),
+  matches: s.withDefault([{ path: everyPath }], s.list(httpMatch, 64)),
   timeouts,
 }, [
   "!has(self.backendRefs) || size(self.backendRefs) == 0 || !has(self.filters) || " +
@@ -136,7 +143,7 @@ const httpRule = s.object({
   "With path.replacePrefixMatch, exactly one PathPrefix match must be specified",
 ]);
 
-export const httpRoute = route(s.usually([{ matches: [{ path: everyPath }] }], s.list(httpRule, 16)));
+export const httpRoute = route(s.withDefault([{ matches: [{ path: everyPath }] }], s.list(httpRule, 16)));
 
 const word = "[A-Za-z_][A-Za-z_0-9]*";
 const grpcMethod = s.object(

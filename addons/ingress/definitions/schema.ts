@@ -1,5 +1,5 @@
 /** The types that the Gateway API's kinds share. */
-import { integer, list, object, oneOf, orEmpty, type Schema, text, usually } from "../../common/definitions.ts";
+import { integer, list, object, oneOf, orEmpty, type Schema, text, withDefault } from "../../common/definitions.ts";
 
 export * from "../../common/definitions.ts";
 
@@ -18,7 +18,12 @@ export const localReference = { "group!": apiGroup, "kind!": kind, "name!": name
 
 /** Returns the fields of an object reference whose group and kind default to `defaults`. */
 export function referenceTo(defaults: { group: string; kind: string }): Record<string, Schema> {
-  return { group: usually(defaults.group, apiGroup), kind: usually(defaults.kind, kind), "name!": name, namespace };
+  return {
+    group: withDefault(defaults.group, apiGroup),
+    kind: withDefault(defaults.kind, kind),
+    "name!": name,
+    namespace,
+  };
 }
 
 const condition = object({

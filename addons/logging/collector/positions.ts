@@ -1,4 +1,4 @@
-import { dig, record, whole } from "../../../api/json_value.ts";
+import { dig, numberOrZero, record } from "../../../api/json_value.ts";
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { DiskError, type Platform } from "../../../platform/mod.ts";
 
@@ -27,7 +27,7 @@ export async function openPositions(
   await disk.mkdir(directory);
   try {
     for (const [key, each] of Object.entries(record(JSON.parse(fromUtf8(await disk.readFile(path)))))) {
-      known.set(key, { timeMs: whole(dig(each, "timeMs")), run: whole(dig(each, "run")) });
+      known.set(key, { timeMs: numberOrZero(dig(each, "timeMs")), run: numberOrZero(dig(each, "run")) });
     }
   } catch (error) {
     const isNew = error instanceof DiskError && error.kind === "notFound";

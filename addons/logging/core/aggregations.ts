@@ -1,4 +1,4 @@
-import { dig, type Json, record, whole } from "../../../api/json_value.ts";
+import { dig, type Json, numberOrZero, record } from "../../../api/json_value.ts";
 import * as limits from "../limits.ts";
 import type { Field, Fields, FieldType, Line, Span, Value } from "../types.ts";
 import { calendarUnit, dateMath, dateOptions, dateText, intervalMs, spanAround } from "./dates.ts";
@@ -156,7 +156,7 @@ function terms(given: Json, bucket: () => Bucket, inner: Json): AggregatorFactor
     const sign = oneOf(direction, "order", ["asc", "desc"]) === "asc" ? 1 : -1;
     const [name = "", part] = by.split(".");
     if (by !== "_key" && by !== "_count" && !Object.hasOwn(inner, name)) throw illegal(`cannot order by [${by}]`);
-    const metric = (result: Json) => whole(dig(result, name, part ?? "value") ?? dig(result, name, "doc_count"));
+    const metric = (result: Json) => numberOrZero(dig(result, name, part ?? "value") ?? dig(result, name, "doc_count"));
     const rank = ([key, it]: Keyed) => by === "_key" ? key : by === "_count" ? it.count : metric(it.result());
     return (a: Keyed, b: Keyed) => sign * compareValues(rank(a), rank(b));
   });

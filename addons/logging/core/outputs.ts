@@ -1,4 +1,4 @@
-import { dig, isRecord, items, whole } from "../../../api/json_value.ts";
+import { dig, isRecord, items, numberOrZero } from "../../../api/json_value.ts";
 import type { Entry, Origin } from "../types.ts";
 
 /** Encodes entries for one kind of log store and interprets its responses. */
@@ -44,7 +44,7 @@ const elasticsearch: Protocol = {
     const again: Entry[] = [];
     let { refused, reason } = allStored;
     for (const [at, entry] of entries.entries()) {
-      const code = whole(dig(results[at], "create", "status"));
+      const code = numberOrZero(dig(results[at], "create", "status"));
       if (code === 201 || code === 409) continue;
       reason ||= JSON.stringify(results[at]).slice(0, 500);
       const next = code === 400 ? simplified(entry) : entry;

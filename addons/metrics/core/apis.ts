@@ -1,6 +1,6 @@
 import { SelectorError } from "../../../api/labels.ts";
 import { badRequest, methodNotAllowed, pathNotFound } from "../../../api/status.ts";
-import type { MetricsView, Question } from "../types.ts";
+import type { MetricsRequest, MetricsView } from "../types.ts";
 import { answerCustom, customResources } from "./custom_api.ts";
 import { answerUsage, usageResources } from "./resource_api.ts";
 
@@ -10,7 +10,7 @@ export const apis = [
 ];
 
 /** @throws ApiError if the path is not under an API group version */
-export function readPath(path: string): Omit<Question, "query" | "wantsTable"> {
+export function readPath(path: string): Omit<MetricsRequest, "query" | "wantsTable"> {
   let segments: string[];
   try {
     segments = path.split("/").filter((each) => each !== "").map(decodeURIComponent);
@@ -25,7 +25,7 @@ export function readPath(path: string): Omit<Question, "query" | "wantsTable"> {
 }
 
 /** Returns the response body for a GET request. @throws ApiError */
-export function answer(question: Question, view: MetricsView, nowMs: number): object {
+export function answer(question: MetricsRequest, view: MetricsView, nowMs: number): object {
   const api = apis.find(({ group, version }) => group === question.group && version === question.version);
   if (api === undefined) throw pathNotFound();
   if (question.resource === "") {

@@ -2,7 +2,7 @@ import { matchesSelector, parseSelector } from "../../../api/labels.ts";
 import { formatQuantity, quantityFromMilli } from "../../../api/quantity.ts";
 import { ApiError, failure, pathNotFound } from "../../../api/status.ts";
 import { formatTime } from "../../../api/time.ts";
-import type { MetricsView, Question } from "../types.ts";
+import type { MetricsRequest, MetricsView } from "../types.ts";
 import { select } from "./select.ts";
 
 /** custom.metrics.k8s.io/v1beta2: metrics scraped from pods, summed over each pod's series. */
@@ -16,7 +16,7 @@ export function customResources(view: MetricsView): object[] {
 }
 
 /** Serves `namespaces/NAMESPACE/pods/NAME/METRIC`. `*` means all selected pods. @throws ApiError, SelectorError */
-export function answerCustom(question: Question, view: MetricsView): object {
+export function answerCustom(question: MetricsRequest, view: MetricsView): object {
   const { namespace, resource, name, subresource: metric } = question;
   if (namespace === "" || metric === "") throw pathNotFound();
   const wanted = parseSelector(question.query.metricLabelSelector ?? "");

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { canonicalQuantity, formatQuantity, quantityFromInteger } from "../../../api/quantity.ts";
 import { notFound, pathNotFound } from "../../../api/status.ts";
 import { formatTime } from "../../../api/time.ts";
-import type { MetricsView, Question } from "../types.ts";
+import type { MetricsRequest, MetricsView } from "../types.ts";
 import { select } from "./select.ts";
 import { totalOf, type Usage } from "./usage.ts";
 
@@ -24,7 +24,7 @@ interface Measured {
 }
 
 /** @throws ApiError, SelectorError */
-export function answerUsage(question: Question, view: MetricsView, nowMs: number): object {
+export function answerUsage(question: MetricsRequest, view: MetricsView, nowMs: number): object {
   const { resource, namespace, name } = question;
   const served = usageResources.find((each) => each.name === resource);
   if (served === undefined || !["", "history"].includes(question.subresource)) throw pathNotFound();
@@ -58,7 +58,7 @@ function ofPod(pod: Readonly<Pod>, view: MetricsView): Measured[] {
 }
 
 /** Serves usage history. This route is a Sauropod extension, so discovery does not list it. */
-function answerHistory(question: Question, view: MetricsView, nowMs: number): object {
+function answerHistory(question: MetricsRequest, view: MetricsView, nowMs: number): object {
   const { namespace, name } = question;
   // A user who may read nodes must not get a pod by `namespace%2Fname`.
   const points = name.includes("/") ? [] : view.history.of(namespace === "" ? name : `${namespace}/${name}`, nowMs);

@@ -2,13 +2,13 @@ import { matchesFields, parseFieldSelector } from "../../../api/fields.ts";
 import { matchesSelector, parseSelector } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { badRequest } from "../../../api/status.ts";
-import type { Question } from "../types.ts";
+import type { MetricsRequest } from "../types.ts";
 
 /**
  * Returns the objects that a request names or selects, sorted by namespace and name.
  * @throws SelectorError, ApiError
  */
-export function select<T extends KubeObject>(objects: readonly T[], { name, query }: Question): T[] {
+export function select<T extends KubeObject>(objects: readonly T[], { name, query }: MetricsRequest): T[] {
   if (name !== "") return objects.filter(({ metadata }) => metadata?.name === name);
   const labels = parseSelector(query.labelSelector ?? "");
   const fields = parseFieldSelector(query.fieldSelector ?? "");

@@ -1,4 +1,4 @@
-import { containsIp, ipText, isIn, masked, parseCidr, parseIp } from "../../../base/ip.ts";
+import { containsIp, ipText, isInAnyCidr, masked, parseCidr, parseIp } from "../../../base/ip.ts";
 import {
   addQuantities,
   compareQuantities,
@@ -116,13 +116,13 @@ export const kubernetes: Functions = {
   "ip.isCanonical": (args) => ipText(ip(textAt(args, 0))) === textAt(args, 0),
   "_.family": (args) => ip(args[0]).width === 32 ? 4n : 6n,
   "_.isUnspecified": (args) => ip(args[0]).bits === 0n,
-  "_.isLoopback": (args) => isIn(ip(args[0]), "127.0.0.0/8", "::1/128"),
-  "_.isLinkLocalMulticast": (args) => isIn(ip(args[0]), "224.0.0.0/24", "ff02::/16"),
-  "_.isLinkLocalUnicast": (args) => isIn(ip(args[0]), "169.254.0.0/16", "fe80::/10"),
+  "_.isLoopback": (args) => isInAnyCidr(ip(args[0]), "127.0.0.0/8", "::1/128"),
+  "_.isLinkLocalMulticast": (args) => isInAnyCidr(ip(args[0]), "224.0.0.0/24", "ff02::/16"),
+  "_.isLinkLocalUnicast": (args) => isInAnyCidr(ip(args[0]), "169.254.0.0/16", "fe80::/10"),
   "_.isGlobalUnicast": (args) => {
     const it = ip(args[0]);
     const special = ["0.0.0.0/32", "255.255.255.255/32", "127.0.0.0/8", "224.0.0.0/4", "169.254.0.0/16"];
-    return !isIn(it, ...special, "::/128", "::1/128", "ff00::/8", "fe80::/10");
+    return !isInAnyCidr(it, ...special, "::/128", "::1/128", "ff00::/8", "fe80::/10");
   },
   "cidr": ([value]) => cidr(value),
   "isCIDR": (args) => parseCidr(textAt(args, 0)) !== undefined,

@@ -1,4 +1,4 @@
-import { plain, portNumber } from "../../../base/values/mod.ts";
+import { normalizeToAscii, portNumber } from "../../../base/values/mod.ts";
 import { maxControlPlanes, maxWorkers, type Taint } from "../../model/mod.ts";
 import { countUpTo, path } from "../../options/mod.ts";
 import type { Tree } from "./document.ts";
@@ -187,7 +187,7 @@ function readK3s(draft: Draft, tree: Tree, nodes: K3dNodes): void {
   draft.fields(tree, {
     nodeLabels: filtered("label", label),
     extraArgs: filtered("arg", (each, of) => {
-      const [, name = "", value = ""] = /^--([\w-]+)(?:[= ](.*))?$/s.exec(plain(draft.text(each))) ?? [];
+      const [, name = "", value = ""] = /^--([\w-]+)(?:[= ](.*))?$/s.exec(normalizeToAscii(draft.text(each))) ?? [];
       const valued: Tree = { kind: "scalar", text: value, line: each.line, path: each.path };
       if (name === "node-label") return label(valued, of);
       if (name === "node-taint") {

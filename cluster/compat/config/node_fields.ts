@@ -1,5 +1,5 @@
 import { labelValue, qualifiedName } from "../../../api/names.ts";
-import { plain, portNumber, ValueError } from "../../../base/values/mod.ts";
+import { normalizeToAscii, portNumber, ValueError } from "../../../base/values/mod.ts";
 import type { PortMapping, Taint } from "../../model/mod.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
@@ -43,7 +43,7 @@ export function taintOf(draft: Draft, tree: Tree): Taint | null {
 }
 
 function taintOfText(text: string): Taint {
-  const [, key, value, wanted] = /^([^=:]+)(?:=([^:]*))?:(\w+)$/.exec(plain(text)) ?? [];
+  const [, key, value, wanted] = /^([^=:]+)(?:=([^:]*))?:(\w+)$/.exec(normalizeToAscii(text)) ?? [];
   const effect = effects.find((each) => each === wanted);
   if (key === undefined || effect === undefined) throw new ValueError("Not a taint such as gpu=true:NoSchedule.");
   return { key, effect, ...(value === undefined || value === "" ? {} : { value }) };

@@ -1,4 +1,4 @@
-import { nearest, truth, unwrapped, ValueError } from "../../../base/values/mod.ts";
+import { nearest, parseBoolean, unwrapped, ValueError } from "../../../base/values/mod.ts";
 import type { Scalar, Tree } from "./document.ts";
 
 /** Reads one field of a mapping. */
@@ -87,7 +87,7 @@ export class Reading {
   }
 
   isTrue(tree: Tree): boolean {
-    return this.value(tree, truth) ?? false;
+    return this.value(tree, parseBoolean) ?? false;
   }
 
   /** Reads a string-to-string mapping, such as labels. */

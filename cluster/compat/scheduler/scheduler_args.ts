@@ -1,4 +1,4 @@
-import { truth, ValueError } from "../../../base/values/mod.ts";
+import { parseBoolean, ValueError } from "../../../base/values/mod.ts";
 import { type PluginArgs, plugins, strategyTypes, type UserPluginSettings } from "../../../scheduler/mod.ts";
 import {
   between,
@@ -71,7 +71,7 @@ const argsByPlugin: Readonly<Record<string, Reader<PluginArgs>>> = {
   InterPodAffinity: fields({}, {
     ...typed,
     hardPodAffinityWeight: between(0, 100),
-    ignorePreferredTermsOfExistingPods: value(truth),
+    ignorePreferredTermsOfExistingPods: value(parseBoolean),
   }),
   PodTopologySpread: then(
     fields({}, { ...typed, defaultingType: oneOf("System", "List"), defaultConstraints: list(constraint) }),

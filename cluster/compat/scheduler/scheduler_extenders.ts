@@ -1,4 +1,4 @@
-import { truth, ValueError } from "../../../base/values/mod.ts";
+import { parseBoolean, ValueError } from "../../../base/values/mod.ts";
 import type { ExtenderSettings } from "../../../scheduler/mod.ts";
 import { duration } from "../../options/mod.ts";
 import { between, fields, list, type Reader, said, text, then, value } from "../config/mod.ts";
@@ -44,9 +44,9 @@ const extender = fields({ urlPrefix: url }, {
   bindVerb: text,
   weight: between(0, 1_000_000),
   httpTimeout: value(duration),
-  nodeCacheCapable: value(truth),
-  ignorable: value(truth),
-  managedResources: list(fields({ name: text }, { ignoredByScheduler: value(truth) })),
+  nodeCacheCapable: value(parseBoolean),
+  ignorable: value(parseBoolean),
+  managedResources: list(fields({ name: text }, { ignoredByScheduler: value(parseBoolean) })),
   enableHTTPS: said,
   tlsConfig,
 });

@@ -1,7 +1,7 @@
 import { Mutex } from "../../../platform/async/mod.ts";
 import type { FrameConnection, Timers } from "../../../platform/mod.ts";
 import { fieldsOf } from "../../system/mod.ts";
-import { asFaultTable, changed, type FaultChange, type FaultTable, isEmpty, noFaults } from "./table.ts";
+import { applyFaultChange, asFaultTable, type FaultChange, type FaultTable, isEmpty, noFaults } from "./table.ts";
 
 /** How long to wait for the components to acknowledge a new table. A paused component exceeds this. */
 const ackTimeoutMs = 1_000;
@@ -79,7 +79,7 @@ export function createFaultPublisher(
     subscribe,
     change: (change) =>
       changes.run(async () => {
-        table = changed(table, change);
+        table = applyFaultChange(table, change);
         await config.save(table);
         return await tell();
       }),

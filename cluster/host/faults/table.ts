@@ -28,7 +28,7 @@ export type FaultChange =
 export const noFaults: FaultTable = { version: 0, links: [], disks: [] };
 
 /** Applies a change to the table. A new fault replaces an earlier one on the same link direction or disk. */
-export function changed(table: FaultTable, change: FaultChange): FaultTable {
+export function applyFaultChange(table: FaultTable, change: FaultChange): FaultTable {
   const version = table.version + 1;
   if (change.kind === "heal") {
     const stays = (each: Owned) => change.owner !== null && each.owner !== change.owner;

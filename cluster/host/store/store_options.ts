@@ -1,11 +1,11 @@
 import { omitUndefined } from "../../../base/objects.ts";
-import { byteCount, duration, plain, ValueError } from "../../../base/values/mod.ts";
+import { byteCount, duration, normalizeToAscii, ValueError } from "../../../base/values/mod.ts";
 import type { CompactionPolicy, MemberConfig } from "../../../store/mod.ts";
 import { CliError, usageError } from "../../system/mod.ts";
 import type { StoreOptions } from "../../model/mod.ts";
 
 /** The store flags of `up`, which use etcd's names. */
-export interface StoreRequest {
+export interface StoreFlags {
   readonly autoCompactionMode?: string | undefined;
   readonly autoCompactionRetention?: string | undefined;
   readonly quotaBackendBytes?: string | undefined;
@@ -18,7 +18,7 @@ const corruptCheckMsMin = 1_000;
 const retentionMsMin = 1_000;
 
 /** Parses the store flags. @throws CliError naming the invalid flag */
-export function readStoreRequest(request: StoreRequest): StoreOptions {
+export function readStoreRequest(request: StoreFlags): StoreOptions {
   const { quotaBackendBytes, corruptCheckTime } = request;
   return omitUndefined({
     compaction: compactionOf(request),
@@ -39,7 +39,7 @@ export function memberOptions(
 }
 
 /** As in etcd, a bare number means hours in `periodic` mode and revisions in `revision` mode, and 0 disables it. */
-function compactionOf({ autoCompactionMode, autoCompactionRetention }: StoreRequest): CompactionPolicy | undefined {
+function compactionOf({ autoCompactionMode, autoCompactionRetention }: StoreFlags): CompactionPolicy | undefined {
   const mode = autoCompactionMode ?? "periodic";
   if (mode !== "periodic" && mode !== "revision") {
     throw invalid("--auto-compaction-mode", mode, "must be periodic or revision");
@@ -68,7 +68,7 @@ function compactionOf({ autoCompactionMode, autoCompactionRetention }: StoreRequ
 
 /** As in etcd, 0 selects the default quota and a negative number disables it. */
 function quotaOf(text: string): StoreOptions {
-  if (/^-\d+$/.test(plain(text)) && Number(plain(text)) !== 0) return { quotaBytes: null };
+  if (/^-\d+$/.test(normalizeToAscii(text)) && Number(normalizeToAscii(text)) !== 0) return { quotaBytes: null };
   const value = withFlagErrors("--quota-backend-bytes", text, () => byteCount(text.replace(/^-(?=0+$)/, "")));
   return value === 0 ? {} : { quotaBytes: value };
 }
@@ -81,7 +81,7 @@ function corruptCheckOf(text: string): number {
 }
 
 function wholeNumber(text: string): number | null {
-  const value = /^\+?\d+$/.test(plain(text)) ? Number(plain(text)) : NaN;
+  const value = /^\+?\d+$/.test(normalizeToAscii(text)) ? Number(normalizeToAscii(text)) : NaN;
   return Number.isSafeInteger(value) ? value : null;
 }
 

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { CliError } from "../../system/errors.ts";
-import { memberOptions, readStoreRequest, type StoreRequest } from "./store_options.ts";
+import { memberOptions, readStoreRequest, type StoreFlags } from "./store_options.ts";
 
 const hourMs = 3_600_000;
 
 Deno.test("readStoreRequest() reads etcd's flags with etcd's meaning", () => {
-  const cases: [StoreRequest, ReturnType<typeof readStoreRequest>][] = [
+  const cases: [StoreFlags, ReturnType<typeof readStoreRequest>][] = [
     [{}, {}],
     [{ autoCompactionRetention: "1" }, { compaction: { mode: "periodic", keepMs: hourMs } }],
     [{ autoCompactionRetention: "1h30m" }, { compaction: { mode: "periodic", keepMs: 1.5 * hourMs } }],
@@ -30,7 +30,7 @@ Deno.test("readStoreRequest() reads etcd's flags with etcd's meaning", () => {
 });
 
 Deno.test("readStoreRequest() refuses what etcd would, and what is no less than a slip, naming the flag", () => {
-  const cases: [StoreRequest, RegExp][] = [
+  const cases: [StoreFlags, RegExp][] = [
     [{ autoCompactionMode: "hourly", autoCompactionRetention: "1" }, /Invalid --auto-compaction-mode "hourly"/],
     [{ autoCompactionMode: "periodic" }, /--auto-compaction-mode needs --auto-compaction-retention/],
     [{ autoCompactionRetention: "soon" }, /Invalid --auto-compaction-retention "soon": Not a duration/],

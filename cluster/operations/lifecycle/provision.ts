@@ -27,7 +27,7 @@ import {
   type ExternalStoreRequest,
   readExternalStore,
   readStoreRequest,
-  type StoreRequest,
+  type StoreFlags,
 } from "../../host/store/mod.ts";
 import { checkName, type Claims, layout, writeSpec } from "../../directory/mod.ts";
 import {
@@ -75,7 +75,7 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly losesPageCache?: boolean;
   /** Runs only the store's members, for experiments on the store alone. */
   readonly storeOnly?: boolean;
-  readonly storeOptions?: StoreRequest;
+  readonly storeOptions?: StoreFlags;
   readonly ports?: readonly PortMapping[];
 }
 

@@ -2,7 +2,7 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
 import { fullName, fullRepository, parseImage } from "../../../base/image_name.ts";
-import { record, whole } from "../../../base/json.ts";
+import { numberOrZero, record } from "../../../base/json.ts";
 import type { RestClient } from "../../../client/types.ts";
 import type { ImageStore, StoredImage } from "../../../containers/mod.ts";
 import type { CopyImage } from "../../../kubelet/mod.ts";
@@ -63,7 +63,7 @@ export function createImageCopier({ images, client, connect, timers, sources }: 
       return [];
     }
     const { id, createdAtMs } = record(await response.json());
-    return [{ url, id: String(id), createdAtMs: whole(createdAtMs) }];
+    return [{ url, id: String(id), createdAtMs: numberOrZero(createdAtMs) }];
   }
 
   async function* download(http: HttpClient, url: string): AsyncGenerator<Uint8Array> {

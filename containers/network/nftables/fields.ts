@@ -28,7 +28,7 @@ export const protocol: Field = {
 };
 
 /** The connection's original destination address, before DNAT. */
-export const dialled: Field = {
+export const originalDestination: Field = {
   ...receiver,
   load: (into) => [expression("ct", [[1, into], [2, 20], [3, Uint8Array.of(0)]])],
 };
@@ -44,11 +44,11 @@ export const senderBlock: Field = {
 
 /** A constant key field. It is a random choice among one number, because `nft` can display that in a key. */
 export function constant(number: number): Field {
-  return lot(1, number);
+  return randomNumber(1, number);
 }
 
 /** A random number in the `count` values starting at `first`. */
-export function lot(count: number, first = 0): Field {
+export function randomNumber(count: number, first = 0): Field {
   const random = 1;
   return {
     type: types.number,

@@ -1,10 +1,10 @@
 import { masquerade, transaction, wasRedirected } from "../rules.ts";
 import { type Chain, changeLayout, emptyLayout, emptyTable } from "./changes.ts";
-import { lot, port, protocol, receiver, redirectBy } from "./fields.ts";
+import { port, protocol, randomNumber, receiver, redirectBy } from "./fields.ts";
 
 /** Returns a transaction that uses every kernel module that Services need. Run it in a throwaway namespace. */
 export function serviceRulesProbe(): Uint8Array {
-  const key = [receiver, protocol, port, lot(2)];
+  const key = [receiver, protocol, port, randomNumber(2)];
   const layout = {
     sets: new Map([["endpoints", { key, value: [receiver, port] }]]),
     chains: new Map<string, Chain>([

@@ -4,7 +4,7 @@ import { equalJson } from "../../../api/json_value.ts";
 import { type ImportedPort, sourceClusterLabel } from "../../../api/multicluster.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { crc32c } from "../../../base/crc32c.ts";
-import { isIn, parseIp } from "../../../base/ip.ts";
+import { isInAnyCidr, parseIp } from "../../../base/ip.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { isSamePort } from "./exports.ts";
 import { manager, serviceNameLabel, sliceManagedByLabel, type Source } from "./types.ts";
@@ -59,7 +59,8 @@ export function copySlices({ cluster, objects }: Source, target: CopyTarget): Sl
 
 function isReachable({ addresses }: Endpoint, { isOnLoopback }: CopyTarget): boolean {
   const address = parseIp(addresses[0] ?? "");
-  return address !== undefined && !isIn(address, simulatedCidr) && (isOnLoopback || !isIn(address, loopbackCidr));
+  return address !== undefined && !isInAnyCidr(address, simulatedCidr) &&
+    (isOnLoopback || !isInAnyCidr(address, loopbackCidr));
 }
 
 /** Drops node names, hints and pod references, which would be misread as referring to the importing cluster. */

@@ -92,7 +92,7 @@ export function isUnimplemented(error: unknown): boolean {
 }
 
 /** Converts a gRPC error to a RuntimeError. @param kind used unless the status code maps to a specific kind */
-export function refusal(error: unknown, kind: RuntimeErrorKind = "failed"): unknown {
+export function toRuntimeError(error: unknown, kind: RuntimeErrorKind = "failed"): unknown {
   if (!(error instanceof GrpcError)) return error;
   const known = error.code === grpcCode.notFound
     ? "notFound"

@@ -1,5 +1,5 @@
 import { type ImageInfo, type RegistryCredentials, RuntimeError } from "../types.ts";
-import { type CriClient, isNotFound, refusal } from "./client.ts";
+import { type CriClient, isNotFound, toRuntimeError } from "./client.ts";
 import { criPullMs } from "./limits.ts";
 import type { CriMessage } from "./messages.ts";
 
@@ -16,7 +16,7 @@ export async function removeImage(client: CriClient, id: string): Promise<void> 
   try {
     await client.call("RemoveImage", { image: { image: id } });
   } catch (error) {
-    if (!isNotFound(error)) throw refusal(error);
+    if (!isNotFound(error)) throw toRuntimeError(error);
   }
 }
 
@@ -35,7 +35,7 @@ export async function pullImage(
       if (found !== null) return found;
       failure = new RuntimeError("imagePull", `${image} was pulled, but the runtime does not list it`);
     } catch (error) {
-      failure ??= refusal(error, /invalid reference format/i.test(String(error)) ? "invalidImage" : "imagePull");
+      failure ??= toRuntimeError(error, /invalid reference format/i.test(String(error)) ? "invalidImage" : "imagePull");
     }
   }
   throw failure;

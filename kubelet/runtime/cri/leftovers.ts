@@ -1,6 +1,6 @@
 import { openCgroups, podCgroup } from "../../../containers/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { createCriClient, refusal } from "./client.ts";
+import { createCriClient, toRuntimeError } from "./client.ts";
 import { selectorOf } from "./labels.ts";
 import type { CriParts } from "./runtime.ts";
 
@@ -20,7 +20,7 @@ export async function removeCriPods(
       await client.call("RemovePodSandbox", { pod_sandbox_id: id });
     }
   } catch (error) {
-    throw refusal(error);
+    throw toRuntimeError(error);
   } finally {
     client.close();
   }

@@ -19,7 +19,7 @@ import {
   type SandboxConfig,
   type TerminalSize,
 } from "../types.ts";
-import { createCriClient, type CriClient, isNotFound, refusal } from "./client.ts";
+import { createCriClient, type CriClient, isNotFound, toRuntimeError } from "./client.ts";
 import { PodLogs, varLogOf } from "../pod_logs.ts";
 import { type BuiltInParts, CriBuiltIns } from "./built_in.ts";
 import { criContainer } from "./container_config.ts";
@@ -347,7 +347,7 @@ export class CriRuntime implements ContainerRuntime {
     try {
       return await call;
     } catch (error) {
-      throw refusal(error, kind);
+      throw toRuntimeError(error, kind);
     }
   }
 
@@ -355,7 +355,7 @@ export class CriRuntime implements ContainerRuntime {
     try {
       await call;
     } catch (error) {
-      if (!isNotFound(error)) throw refusal(error);
+      if (!isNotFound(error)) throw toRuntimeError(error);
     }
   }
 }

@@ -1,7 +1,7 @@
 import type { Disk } from "../../../platform/mod.ts";
 import type { PodLogs } from "../pod_logs.ts";
 import { type Sandbox, type SandboxConfig } from "../types.ts";
-import { type CriClient, isNotFound, refusal } from "./client.ts";
+import { type CriClient, isNotFound, toRuntimeError } from "./client.ts";
 import { configAnnotation, type PodOwner, selectorOf, valueOf } from "./labels.ts";
 import { type CriInput, type CriMessage, sandboxStates } from "./messages.ts";
 import type { PodCgroups } from "./pod_cgroups.ts";
@@ -39,7 +39,7 @@ export class Sandboxes {
       return await this.#sandboxOf(status);
     } catch (error) {
       // This message comes from host-local, the CNI IPAM plug-in.
-      throw refusal(error, /no IP addresses available/.test(String(error)) ? "exhausted" : "failed");
+      throw toRuntimeError(error, /no IP addresses available/.test(String(error)) ? "exhausted" : "failed");
     }
   }
 
@@ -63,7 +63,7 @@ export class Sandboxes {
       return status === undefined ? null : configIn(status.annotations);
     } catch (error) {
       if (isNotFound(error)) return null;
-      throw refusal(error);
+      throw toRuntimeError(error);
     }
   }
 

@@ -1,5 +1,5 @@
 import { crc32c } from "../../../base/crc32c.ts";
-import { passing } from "../../../store/bugs.ts";
+import { delegateTo } from "../../../store/bugs.ts";
 import type { Entry, HardState, MemberId, Message, Save } from "../../../store/raft/messages.ts";
 import { Raft, type RaftConfig, type RaftCore } from "../../../store/raft/mod.ts";
 
@@ -47,7 +47,7 @@ export class Observer {
     this.#checkRestored(id, config.restored);
     const alive = () => this.#lives.get(id) === life;
     return {
-      ...passing(core),
+      ...delegateTo(core),
       ready: () => {
         const ready = core.ready();
         if (!alive()) return ready;

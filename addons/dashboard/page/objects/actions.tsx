@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { dig, record, whole } from "../../../../api/json_value.ts";
+import { dig, numberOrZero, record } from "../../../../api/json_value.ts";
 import { formatSelector, selectorFromObject } from "../../../../api/labels.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { rolloutsOf } from "../../core/rollout.ts";
@@ -95,7 +95,10 @@ export function Actions(shown: Shown) {
 
 /** Renders the replica count input. It reads the scale subresource because custom resources may use any field. */
 function Replicas({ path }: { path: string }) {
-  const { value, error } = useAnswer(async (signal) => whole(dig(await api(path, { signal }), "spec", "replicas")), []);
+  const { value, error } = useAnswer(
+    async (signal) => numberOrZero(dig(await api(path, { signal }), "spec", "replicas")),
+    [],
+  );
   const input = useRef<HTMLInputElement>(null);
   const isKnown = value !== undefined || error !== undefined;
   useLayoutEffect(() => input.current?.select(), [isKnown]);

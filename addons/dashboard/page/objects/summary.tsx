@@ -1,6 +1,6 @@
 import { type ComponentChildren as Children, Fragment } from "preact";
 import { decodeBase64 } from "../../../../base/base64.ts";
-import { dig, items, record, text, whole } from "../../../../api/json_value.ts";
+import { dig, items, numberOrZero, record, text } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { fromUtf8 } from "../../../../base/bytes.ts";
 import { useScope } from "../data/hooks.ts";
@@ -113,7 +113,7 @@ function Containers({ pod }: { pod: KubeObject }) {
       name,
       text(dig(spec, "image")),
       <Status key="state" word={running ? "Running" : text(dig(waiting ?? terminated, "reason")) || "Pending"} />,
-      whole(dig(status, "restartCount")),
+      numberOrZero(dig(status, "restartCount")),
       chips(dig(spec, "resources", "requests")),
     ];
   });

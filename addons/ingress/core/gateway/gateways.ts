@@ -1,6 +1,6 @@
 import type { Service } from "../../../../api/gen/types.ts";
 import { dig, items } from "../../../../api/json_value.ts";
-import { confined, controllerName, oldestFirst, type Plan, sourceOf, tablesOf } from "../plan.ts";
+import { controllerName, isolateErrors, oldestFirst, type Plan, sourceOf, tablesOf } from "../plan.ts";
 import type { Source } from "../rule.ts";
 import type { Site } from "../site.ts";
 import { type ConditionValue, type Fault, stamped, verdict } from "./conditions.ts";
@@ -72,7 +72,7 @@ export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, pla
   const parents = new Map<string, ListenerState[] | null>();
   for (const gateway of oldestFirst(objects.gateways)) {
     const source = sourceOf(api.gateways, gateway);
-    confined(plan, source, () => {
+    isolateErrors(plan, source, () => {
       const itsClass = classes.get(gateway.spec.gatewayClassName);
       const isOurs = itsClass?.spec.controllerName === controllerName;
       const listeners = isOurs ? judgeListeners(gateway.spec.listeners, source, lookup) : null;
@@ -87,11 +87,11 @@ export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, pla
   const grpc = new Set(objects.grpcRoutes);
   for (const route of oldestFirst([...objects.httpRoutes, ...grpc])) {
     const source = sourceOf(grpc.has(route) ? api.grpcRoutes : api.httpRoutes, route);
-    confined(plan, source, () => attachRoute(route, source, parents, lookup, plan));
+    isolateErrors(plan, source, () => attachRoute(route, source, parents, lookup, plan));
   }
   const services = new GatewayServices(objects.services);
   for (const each of ours) {
-    confined(plan, each.source, () => {
+    isolateErrors(plan, each.source, () => {
       planSites(each, services, lookup.own, plan);
       planStatus(each, services, plan);
     });
