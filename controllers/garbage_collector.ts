@@ -217,7 +217,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
           return await context.execute({ actions: [], requeueAfterMs: limits.ownWritePollMs });
         }
       }
-      // Fast path for every new pod, because finding dependents queries all informers.
+      // Finding dependents queries every informer, so it is skipped in the usual case, such as that of a new pod.
       if (!holdsDependents(object) && owners.every(({ state }) => state === "solid")) return;
       const dependents = dependentsOf(object.metadata?.uid ?? "");
       await context.execute(reconcileGarbage({ info, object, owners, dependents }));

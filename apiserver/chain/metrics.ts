@@ -59,7 +59,7 @@ function kindOf(
 
 const methods: ReadonlySet<string> = new Set(["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
 
-/** The `verb` label values for which upstream reports the HTTP method instead of the API verb. */
+/** Maps API verbs to the values that upstream gives the `verb` label. */
 const verbNames: Readonly<Record<string, string>> = {
   create: "POST",
   update: "PUT",

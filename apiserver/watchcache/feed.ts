@@ -38,7 +38,7 @@ export class StoreFeed {
   #loaded = false;
   #watch: Watch | null = null;
   /** A generation counter, used to ignore callbacks from an abandoned watch. */
-  #attempt = 0;
+  #generation = 0;
   #retries = 0;
   #retry: Timer | null = null;
   #poll: Timer | null = null;
@@ -156,7 +156,7 @@ export class StoreFeed {
 
   stop(): void {
     this.#stopped = true;
-    this.#attempt++;
+    this.#generation++;
     this.#watch?.cancel();
     this.#watch = null;
     this.#retry?.cancel();
@@ -169,37 +169,37 @@ export class StoreFeed {
   }
 
   #reload(): void {
-    const attempt = ++this.#attempt;
+    const generation = ++this.#generation;
     this.#loaded = false;
-    this.#load(attempt).then((revision) => {
-      if (attempt !== this.#attempt) return;
+    this.#load(generation).then((revision) => {
+      if (generation !== this.#generation) return;
       this.#revision = revision;
       this.#loaded = true;
       this.#open();
       this.#advance(revision);
       this.#onLoaded();
     }, (error: unknown) => {
-      if (attempt !== this.#attempt) return;
+      if (generation !== this.#generation) return;
       this.#log.warn("Cannot load the watch cache", { error: String(error) });
       this.#scheduleRetry(() => this.#reload());
     });
   }
 
   /** Loads at a past revision, so that the subsequent watch fills the ring buffers with history. */
-  async #load(attempt: number): Promise<number> {
+  async #load(generation: number): Promise<number> {
     const status = await this.#store.status();
     const back = Math.max(status.compactRevision, status.revision - limits.ringRevisions, 1);
     try {
-      return await this.#loadAt(attempt, back);
+      return await this.#loadAt(generation, back);
     } catch (error) {
       if (!(error instanceof StoreError) || (error.code !== "Compacted" && error.code !== "FutureRevision")) {
         throw error;
       }
-      return await this.#loadAt(attempt, 0);
+      return await this.#loadAt(generation, 0);
     }
   }
 
-  async #loadAt(attempt: number, at: number): Promise<number> {
+  async #loadAt(generation: number, at: number): Promise<number> {
     let revision = at;
     let key = utf8(registryPrefix);
     const rangeEnd = prefixEnd(key);
@@ -211,7 +211,7 @@ export class StoreFeed {
         limit: limits.rangePageKeys,
         ...(revision > 0 ? { revision } : {}),
       });
-      if (attempt !== this.#attempt) return revision;
+      if (generation !== this.#generation) return revision;
       if (revision === 0) revision = page.revision;
       if (first) {
         this.#adding.clear();
@@ -231,33 +231,33 @@ export class StoreFeed {
   }
 
   #open(): void {
-    const attempt = ++this.#attempt;
+    const generation = ++this.#generation;
     const key = utf8(registryPrefix);
     this.#watch = this.#store.watch(
       { key, rangeEnd: prefixEnd(key), startRevision: this.#revision + 1, progressNotify: true },
       {
         onCreated: () => {
-          if (attempt !== this.#attempt) return;
+          if (generation !== this.#generation) return;
           this.#retries = 0;
           if (this.#waiters.length > 0) this.#askProgress();
         },
         onEvents: (events, revision) => {
-          if (attempt === this.#attempt) this.#apply(events, revision);
+          if (generation === this.#generation) this.#apply(events, revision);
         },
         onProgress: (revision) => {
-          if (attempt === this.#attempt) this.#advance(revision);
+          if (generation === this.#generation) this.#advance(revision);
         },
         onClose: (error) => {
-          if (attempt === this.#attempt) this.#lost(error);
+          if (generation === this.#generation) this.#lost(error);
         },
       },
     );
     // The watch may have failed synchronously, before `watch` returned.
-    if (attempt !== this.#attempt) this.#watch = null;
+    if (generation !== this.#generation) this.#watch = null;
   }
 
   #lost(error: StoreError | null): void {
-    this.#attempt++;
+    this.#generation++;
     this.#watch = null;
     if (this.#stopped) return;
     if (error?.code === "Compacted") {

@@ -102,7 +102,7 @@ Deno.test("byteCount() takes SI and binary units with either decimal sign", () =
   });
 });
 
-Deno.test("share(), truth() and nameList() take the usual spellings", () => {
+Deno.test("parseFraction(), parseBoolean() and nameList() take the usual spellings", () => {
   check(parseFraction, { "50%": 0.5, "50 %": 0.5, "0,5": 0.5, ".5": 0.5, "1": 1 }, {
     "0": /Not a share/,
     "50": /Not a share/,

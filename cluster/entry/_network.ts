@@ -5,7 +5,7 @@ import { findFirewallFor, workerNetworkOf } from "../host/network/pod_network.ts
 import type { Entry } from "./_entry.ts";
 
 /** How often the pod network is reconciled. Firewall reloads and network managers silently delete rules and routes. */
-const renewMs = 10_000;
+const reconcileIntervalMs = 10_000;
 
 export interface MaintainedNetwork {
   readonly network: PodNetwork;
@@ -26,7 +26,7 @@ export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNet
   let timer: Timer;
   let stopped = false;
   const renewLater = () => {
-    timer = timers.schedule(renewMs, () => {
+    timer = timers.schedule(reconcileIntervalMs, () => {
       network.setUp().catch((error) => log.warn("cannot reconcile the pod network", { error: String(error) }))
         .finally(() => stopped || renewLater());
     });

@@ -33,7 +33,7 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly workerNumbers?: readonly number[];
   /** Custom Node names for the first workers, starting at number 1. The rest are named `worker-NUMBER`. */
   readonly workerNames?: readonly string[];
-  /** The kind name, if `cluster kind` created the cluster. That command ignores clusters without one. */
+  /** The cluster's name in `cluster kind`, if that created it. That command ignores clusters without one. */
   readonly kindName?: string;
   /** The cluster's role in a federation, if `federation up` made it. `federation down` deletes no other cluster. */
   readonly federation?: FederationRole;

@@ -27,12 +27,12 @@ export function startCloudManager(
   deps: { readonly client: RestClient } & Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics">,
 ): Component {
   const informers = createCloudInformers(deps.client, deps);
-  const life = new AbortController();
+  const shutdown = new AbortController();
   const steps = new ClockSteps(deps.clock);
   const stepWatch = steps.watch(deps.timers);
   function depsOf(component: string) {
     const recorder = createEventRecorder({ component }, deps);
-    life.signal.addEventListener("abort", () => recorder.stop());
+    shutdown.signal.addEventListener("abort", () => recorder.stop());
     return { ...deps, informers, recorder, steps };
   }
   const runners = [createRunner(cloudNodeController(informers, provider), depsOf("cloud-node-controller"))];
@@ -45,10 +45,10 @@ export function startCloudManager(
   for (const { informer } of needed) informer.start();
   return {
     ready: Promise.all([scaling?.ready, ...needed.map(({ informer }) => informer.synced)]).then(() => {
-      for (const runner of runners) void runner.lead(life.signal);
+      for (const runner of runners) void runner.lead(shutdown.signal);
     }),
     stop() {
-      life.abort();
+      shutdown.abort();
       stepWatch.cancel();
       for (const { informer } of needed) informer.stop();
       return Promise.resolve();

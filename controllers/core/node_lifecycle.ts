@@ -31,7 +31,7 @@ export interface NodeView {
   readonly taintedForMs: ReadonlyMap<string, number>;
   /** No node is healthy, which suggests a control plane fault, so unhealthy nodes do not evict their pods. */
   readonly evictionHeld: boolean;
-  /** The node may not be tainted yet, because its zone is rate-limited or has too many unhealthy nodes. */
+  /** Tainting the node must wait, because its zone is rate-limited or has too many unhealthy nodes. */
   readonly condemnationHeld: boolean;
 }
 
