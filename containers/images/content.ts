@@ -75,8 +75,14 @@ export class Content {
     return await this.#parts.disk.stat(`${this.layerPath(diffId)}.json`) !== null;
   }
 
+  /** Returns whether any layer is unpacked, under any ID mapping: all mappings share one catalog. */
   async hasLayers(): Promise<boolean> {
-    return (await this.#parts.disk.list(`${this.#directory}/${this.#parts.layers}`)).length > 0;
+    const { disk, layers } = this.#parts;
+    for (const name of await disk.directories(this.#directory)) {
+      const holdsLayers = name === layers || name.startsWith(usualLayers);
+      if (holdsLayers && (await disk.list(`${this.#directory}/${name}`)).length > 0) return true;
+    }
+    return false;
   }
 
   /** Yields a blob's bytes. @throws {ImageError} after the last of them, if they do not match the digest */

@@ -161,3 +161,11 @@ Deno.test("ImageStore.save fails on a blob that does not match its digest", asyn
     await assert.rejects(Array.fromAsync(await store.save(["app"])), /blob of the image is damaged/);
   });
 });
+
+Deno.test("a missing catalog is also noticed by a process that keeps its layers in another directory", async () => {
+  await withStore(async (_, directory, open) => {
+    await load(await open({ layers: "layers-by-range" }), { name: "app", layers: [base] });
+    await Deno.remove(`${directory}/images.json`);
+    await assert.rejects((await open({})).list(), /images.json is missing/);
+  });
+});
