@@ -212,6 +212,7 @@ const diskCases: ContractCase[] = [
     name: "Disk.tryLock gives an exclusive lock once, a shared one to all who share, and a released one again",
     async run({ a, directory }) {
       const path = `${directory}/lock`;
+      await rejects(a.disk.tryLock(path, { shared: false, create: false }), { kind: "notFound" });
       const alone = await a.disk.tryLock(path, { shared: false });
       equal(await a.disk.tryLock(path, { shared: false }), null);
       equal(await a.disk.tryLock(path, { shared: true }), null);

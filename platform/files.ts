@@ -42,6 +42,8 @@ export function textIfPresent(disk: Pick<Disk, "readFile">, path: string): Promi
 /** Returns the names in a directory, or null if there is no directory at that path. */
 export function namesIfDirectory(disk: Pick<Disk, "list" | "stat">, path: string): Promise<string[] | null> {
   return disk.list(path).catch(async (error) => {
+    // `stat` also fails if a file is in the place of a parent directory.
+    if (error.cause?.name === "NotADirectory") return null;
     if ((await disk.stat(path))?.isDirectory !== true) return null;
     throw error;
   });

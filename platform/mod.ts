@@ -143,9 +143,9 @@ export interface Disk {
   syncDirectory(path: string): Promise<void>;
   /**
    * Takes a shared or exclusive advisory lock on `path`, creating the file if needed. Returns null if a conflicting
-   * lock is held, even by this process.
+   * lock is held, even by this process. With `create: false`, a missing file is a `notFound` error.
    */
-  tryLock(path: string, options: { shared: boolean }): Promise<DiskLock | null>;
+  tryLock(path: string, options: { shared: boolean; create?: boolean }): Promise<DiskLock | null>;
   /** Opens an unlinked temporary file on the file system of `directory`. @throws DiskError */
   openScratch(directory: string): Scratch;
   /**

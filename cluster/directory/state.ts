@@ -1,7 +1,7 @@
 import { utf8 } from "../../base/bytes.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { namesIfDirectory, textIfPresent } from "../../platform/files.ts";
-import type { Disk, Platform } from "../../platform/mod.ts";
+import { type Disk, DiskError, type Platform } from "../../platform/mod.ts";
 import type { ManifestObject, NodeSettings } from "../model/mod.ts";
 import { type CliError, DeadlineError, defaultWaitMs, failedError, stretched } from "../system/mod.ts";
 import { dataDirectory, homeDirectory, layout } from "./home.ts";
@@ -75,11 +75,14 @@ export interface LifecycleLock extends Disposable {
 export async function lockLifecycle(name: string, platform: Platform, waitMs = defaultWaitMs): Promise<LifecycleLock> {
   const path = `${dataDirectory(name)}/${layout.lifecycleLock}`;
   const timeoutMs = stretched(waitMs);
-  const lock = await poll(
-    platform,
-    { timeoutMs, intervalMs: 20 },
-    () => platform.disk.tryLock(path, { shared: false }),
-  );
+  // The holder may remove the directory. A waiter then gets a stale lock, and must not create the file again.
+  const retry = () =>
+    platform.disk.tryLock(path, { shared: false, create: false }).catch((error) => {
+      if (!(error instanceof DiskError && error.kind === "notFound")) throw error;
+      return { isCurrent: () => Promise.resolve(false), release() {} };
+    });
+  const lock = await platform.disk.tryLock(path, { shared: false }) ??
+    await poll(platform, { timeoutMs, intervalMs: 20 }, retry);
   if (lock !== undefined) return { isCurrent: lock.isCurrent, [Symbol.dispose]: lock.release };
   throw new DeadlineError(`another command that starts, stops or removes cluster "${name}"`, timeoutMs);
 }

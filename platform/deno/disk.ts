@@ -373,8 +373,8 @@ async function pinned<T>(path: string, use: (path: string) => Promise<T>): Promi
 /** The ID that tells chown to leave the owner or group unchanged. */
 const unchangedId = 0xffff_ffff;
 
-async function tryLock(path: string, shared: boolean): Promise<DiskLock | null> {
-  const file = await Deno.open(path, { create: true, read: true, write: true, mode: fileMode });
+async function tryLock(path: string, shared: boolean, create: boolean): Promise<DiskLock | null> {
+  const file = await Deno.open(path, { create, read: true, write: true, mode: fileMode });
   // The open file keeps its inode number from being reused.
   const isCurrent = async () => (await Deno.stat(path).catch(() => null))?.ino === (await file.stat()).ino;
   try {
@@ -438,7 +438,7 @@ export function createDisk(): Disk {
         return { totalBytes: blocks * bsize, freeBytes: bavail * bsize, totalFiles: files, freeFiles: ffree };
       }),
     syncDirectory: (path) => withDiskError(`sync directory ${path}`, () => syncDirectory(path)),
-    tryLock: (path, { shared }) => withDiskError(`lock ${path}`, () => tryLock(path, shared)),
+    tryLock: (path, { shared, create = true }) => withDiskError(`lock ${path}`, () => tryLock(path, shared, create)),
     openScratch: (directory) => openScratch(directory, writeBack),
     watch,
   };

@@ -143,15 +143,16 @@ export class SimDisk {
       space: (path) => this.#afterLatency(life, "space", () => this.#space(path)),
       syncDirectory: (path) =>
         this.#afterLatency(life, "sync directory", () => this.#directory(path).sync(), syncLatencyMs),
-      tryLock: (path, { shared }) => this.#afterLatency(life, "lock", () => this.#tryLock(life, path, shared)),
+      tryLock: (path, { shared, create = true }) =>
+        this.#afterLatency(life, "lock", () => this.#tryLock(life, path, shared, create)),
       openScratch: () => this.#openScratch(),
     };
     return disk;
   }
 
-  #tryLock(life: Life, path: string, shared: boolean): DiskLock | null {
+  #tryLock(life: Life, path: string, shared: boolean, create: boolean): DiskLock | null {
     const place = this.#place(path);
-    if (this.#find(path) === null) place.in.link(place.name, new FileNode());
+    if (create && this.#find(path) === null) place.in.link(place.name, new FileNode());
     const node = this.#file(path);
     const holders = this.#locks.get(node) ?? { shared, count: 0 };
     if (holders.count > 0 && !(shared && holders.shared)) return null;

@@ -1,0 +1,22 @@
+import assert from "node:assert/strict";
+import { toolPlatform } from "../host/access/mod.ts";
+import { ScratchHome, specText } from "../testing.ts";
+import { directoryState, lockLifecycle } from "./state.ts";
+
+Deno.test("lockLifecycle() gives a waiter a stale lock, and creates nothing, when the holder removes the cluster", async () => {
+  for (const [removed, left] of [["a", {}], ["a/lifecycle.lock", { "a/cluster.json": specText("a") }]] as const) {
+    using home = new ScratchHome({ "a/cluster.json": specText("a") });
+    const platform = toolPlatform();
+    using _held = await lockLifecycle("a", platform);
+    const sleep = () => Deno.remove(`${home.path}/${removed}`, { recursive: true });
+    using lock = await lockLifecycle("a", { ...platform, timers: { ...platform.timers, sleep } });
+    assert.equal(await lock.isCurrent(), false);
+    assert.deepEqual(home.files(), left);
+  }
+});
+
+Deno.test("directoryState() finds no cluster below a file", async () => {
+  using home = new ScratchHome({ file: "" });
+  Deno.env.set("SAUROPOD_HOME", `${home.path}/file`);
+  assert.equal(await directoryState("a", toolPlatform().disk), "absent");
+});
