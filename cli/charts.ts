@@ -1,4 +1,4 @@
-/** The width of a bar in `cluster top`, in terminal cells. */
+/** Draws the usage bars and sparklines of `cluster top` with terminal characters. */
 
 const barCells = 10;
 const heights = "▁▂▃▄▅▆▇█";

@@ -1,7 +1,7 @@
 import { shellWord } from "../../base/shell.ts";
 import type { CommandNode, Values } from "./table.ts";
 
-/** Returns the code, common to bash and zsh, that finds the current subcommand and the words that may follow it. */
+/** Generates the code, common to bash and zsh, that finds the current subcommand and the words that may follow it. */
 
 /** The generated code sets `at` to the subcommand path found in `words`, skipping flags and their values. */
 export function findCommand(commands: readonly CommandNode[]): string {

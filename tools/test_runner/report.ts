@@ -1,4 +1,4 @@
-/** The test counts parsed from the output of `deno test`. */
+/** Parses the output of `deno test`. */
 import { ignoredTests } from "../../containers/testing/own_network.ts";
 
 export interface Counts {

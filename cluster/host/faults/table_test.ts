@@ -10,7 +10,7 @@ function add(...links: LinkFault[]): FaultChange {
   return { kind: "add", links, disks: [] };
 }
 
-Deno.test("changed() replaces a direction's fault, heals an owner's alone or all, and always counts up", () => {
+Deno.test("applyFaultChange() replaces a direction's fault, heals an owner's alone or all, and always counts up", () => {
   const one = applyFaultChange(noFaults, add(link("a", "b", "user"), link("b", "a", "run-1")));
   const two = applyFaultChange(one, add(link("a", "b", "run-1", { cut: false, delayMs: 5 })));
   assert.deepEqual(two.links.map((each) => `${each.from}${each.to} ${each.owner} ${each.delayMs}`), [

@@ -1,4 +1,4 @@
-/** The owner of a kubeconfig's entries. The name alone is not enough, because the real kind also uses `kind-NAME`. */
+/** Determines who owns a kubeconfig's entries. The name is not enough, because the real kind also uses `kind-NAME`. */
 import { X509Certificate } from "node:crypto";
 import { text } from "../../../base/json.ts";
 import { entriesNamed } from "./context_text.ts";

@@ -26,7 +26,7 @@ type PullResponse =
   | { readonly kind: "image"; readonly image: StoredImage }
   | { readonly kind: "error"; readonly error: ImageErrorKind; readonly message: string };
 
-/** Serves pull requests. @param address a Unix socket that only this user can open */
+/** Serves image pulls. @param address a Unix socket that only this user can open */
 export function servePulls(address: string, store: Pick<ImageStore, "pull">, frames: Frames): Promise<Listener> {
   return frames.listen(address, {}, (connection) => {
     const cancellation = new AbortController();

@@ -2,7 +2,7 @@ import { dataDirectory, layout } from "../../directory/mod.ts";
 import { readTextIfPresent } from "../../system/mod.ts";
 import { type ClusterSpec, otherMachines, storeMembers, storeName } from "../../model/mod.ts";
 
-/** The reason why a store member refused to start. It is kept in a file until the member starts successfully. */
+/** Reads the files in which store members record why they refused to start. A successful start removes the file. */
 
 export interface MemberProblem {
   readonly name: string;

@@ -19,8 +19,9 @@ import { withoutLinks } from "./displaced.ts";
 const endGraceMs = 6_000;
 
 /**
- * Stops the containers of a cluster whose kubelets have exited. Shims, sandboxes and process-runtime containers are
- * found by the cluster's data directory in their environment, and image containers as their children. Idempotent.
+ * Stops the containers of a cluster whose kubelets have exited, which containers outlive by design. Shims, sandboxes
+ * and process-runtime containers are found by the cluster's data directory in their environment, and image containers
+ * as their children. Idempotent.
  * @param options.graceMs the time between SIGTERM and SIGKILL, or 0 to kill immediately
  * @param startedIn the cluster's original directories, if it may have been moved
  */

@@ -1,4 +1,4 @@
-/** A package manager, used to suggest install commands. */
+/** Suggests the command that installs a program with this machine's package manager. */
 
 interface Manager {
   readonly program: string;

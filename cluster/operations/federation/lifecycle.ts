@@ -103,7 +103,7 @@ export async function federationUp(
   return hub;
 }
 
-/** Returns the cluster's spec, or null if the name is free. @throws CliError if it belongs to another cluster */
+/** Returns the cluster's spec, or null if the name is free. @throws CliError if it is not in this federation */
 async function readFederationSpec(hub: string, name: string, platform: Platform): Promise<ClusterSpec | null> {
   const state = await directoryState(name, platform.disk);
   if (state === "absent" || state === "discardable") return null;

@@ -270,7 +270,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   return spec;
 }
 
-/** Checks that the machine still has its address. That is fatal only with a roster. Otherwise it is bound later. */
+/** Checks that the machine still has its address. Its loss is fatal only with a roster, and otherwise a warning. */
 async function requireOwnAddress(spec: ClusterSpec, options: BringUpOptions, platform: Platform): Promise<void> {
   if (spec.listen === undefined && spec.joined === undefined) return;
   const { addressProblem } = await import("../machines/mod.ts");
