@@ -54,10 +54,10 @@ export const promises: Readonly<Record<string, string>> = {
     Putting the right directory back is always enough => store/lost_data_test.ts => starts again once the right one is back
     If one of them is interrupted, repeat it => tests/long/recovery_test.ts => recover keeps the rest
     The old data stay in => tests/long/recovery_test.ts => all are replaced in turn
-    All of that log counts => store/lost_data_test.ts => has every acknowledged write, later revisions
+    The whole log is used => store/lost_data_test.ts => has every acknowledged write, later revisions
     a member started on one is refused => tests/long/recovery_test.ts => recover keeps the rest
-    refuses where member replace would do => tests/long/recovery_test.ts => all are replaced in turn
-    stops the member for good => store/lost_data_test.ts => the member stays out from then on
+    refuses where member replace would suffice => tests/long/recovery_test.ts => all are replaced in turn
+    stops the member permanently => store/lost_data_test.ts => the member stays out from then on
   `,
   "backup-and-upgrade.md": `
     has mode 0600 => tests/long/promises_test.ts => other users can read neither
@@ -65,7 +65,7 @@ export const promises: Readonly<Record<string, string>> = {
     such a cluster is refused => cluster/operations/backup/save_test.ts => an external etcd
     as of one moment => tests/long/backup_test.ts => copies a busy volume as of one moment
     also if the command is killed => tests/long/backup_test.ts => leaves no pod paused
-    also through mmap => cluster/operations/backup/archive_test.ts => as one through mmap
+    even through mmap => cluster/operations/backup/archive_test.ts => as one through mmap
     the third such copy fails => tests/long/promises_test.ts => a save fails while a file keeps changing
     are holes again after a restore => cluster/operations/backup/archive_test.ts => gives back a volume's odd files
     a symbolic link is an error => cluster/operations/backup/archive_test.ts => a symbolic link outside the volumes
@@ -73,15 +73,15 @@ export const promises: Readonly<Record<string, string>> = {
     it exits with 3 and the cluster stays => tests/long/promises_test.ts => exits with 3, and keeps the cluster
     it goes back to the former one => tests/long/backup_test.ts => goes back
     is refused while another cluster has them => tests/long/backup_test.ts => addresses that are in use are refused
-    does without a virtual IP => cluster/operations/backup/adapt_test.ts => keeps the virtual IP unless
+    drops a virtual IP => cluster/operations/backup/adapt_test.ts => keeps the virtual IP unless
     removes none of the backups already there => cluster/operations/backup/adapt_test.ts => keeps the backup schedule in force
     There is no schedule until you set one => tests/long/promises_test.ts => no backup schedule until one is set
-    A file that you rename stays => cluster/operations/control/backup_schedule_test.ts => removes only this cluster's oldest
+    Renamed files are kept => cluster/operations/control/backup_schedule_test.ts => removes only this cluster's oldest
     down keeps the directory => tests/long/promises_test.ts => keeps images and scheduled backups
     Every earlier watch gets 410 => tests/long/snapshot_test.ts => old revisions answer 410
-    also one that an earlier restore of the same file served => tests/long/snapshot_test.ts => a second restore reuses no revision
+    even one served by an earlier restore of the same file => tests/long/snapshot_test.ts => a second restore reuses no revision
     never in the saved one's => tests/long/snapshot_test.ts => gets empty volumes of its own
-    So does a PersistentVolume of your own => cluster/operations/backup/objects_test.ts => leads into the saved cluster's volumes
+    So is a PersistentVolume of your own => cluster/operations/backup/objects_test.ts => leads into the saved cluster's volumes
     Every version opens what any released version stored => tests/long/recovery_test.ts => a cluster of 45ffbc4
     the leader of each kind last => cluster/operations/reshape/upgrade_test.ts => leaders last
     Pods keep running => tests/long/ordinary_user_test.ts => an upgrade leaves containers running
@@ -94,23 +94,23 @@ export const promises: Readonly<Record<string, string>> = {
     join compares version numbers => tests/machines/soak.ts => another version
     clocks within a minute => tests/machines/soak.ts => a clock that is off
     at most 24 => tests/long/machines_test.ts => at most 24h
-    and only then shows the token => cluster/operations/machines/machines_test.ts => shows nobody the token
+    and only then sends the token => cluster/operations/machines/machines_test.ts => shows nobody the token
     Their keys never leave the machine => tests/integration/machines_test.ts => renews them for the same keys
-    everybody else stays outside => tests/long/pod_network_test.ts => from other machines too
-    which only that token can read and which is deleted with it => tests/machines/soak.ts => the keys go with their token
+    other sources are blocked => tests/long/pod_network_test.ts => from other machines too
+    Only that token can read the Secret, which is deleted with it => tests/machines/soak.ts => the keys go with their token
     members come and go with machines => tests/long/machines_test.ts => come and go with its machines
     The second machine does not vote => cluster/operations/machines/membership_plan_test.ts => lets the second machine only learn
-    A join that fails takes itself back => tests/machines/soak.ts => refusals and killed joins change nothing
+    A failed join is rolled back => tests/machines/soak.ts => refusals and killed joins change nothing
     is dropped by the cluster after twice its --wait => cluster/operations/machines/membership_plan_test.ts => drops it at its deadline
     up refuses an address outside the subnet => tests/machines/soak.ts => it is refused where unusable
     join refuses it as the server => tests/machines/soak.ts => is the cluster's virtual IP
-    refuses what would cost the quorum => tests/long/machines_test.ts => the store would have no quorum
+    refuses to break the quorum => tests/long/machines_test.ts => the store would have no quorum
     or delete local volumes => tests/e2e/second_machine.ts => data of local volumes are on this machine
     start on each, in any order => tests/machines/soak.ts => all three off and on in every order
     lets one machine restart at a time => tests/machines/soak.ts => a rolling upgrade
     renew their own certificates => tests/machines/soak.ts => renew their certificates in turn
     It refuses while another machine answers => tests/machines/soak.ts => still runs, and may have newer data
-    ends its components and containers, and keeps its data => tests/long/machines_test.ts => no longer belongs to cluster
+    stops its components and containers, and keeps its data => tests/long/machines_test.ts => no longer belongs to cluster
     which hold no keys => cluster/operations/machines/machines_test.ts => only the fields that are listed as settings
     cannot pose as a control plane => apiserver/tests/auth_test.ts => may not pass its Node off
     take over another machine's pod range or volumes => cluster/operations/machines/node_origins_test.ts => claims another machine's range
@@ -131,9 +131,9 @@ export const promises: Readonly<Record<string, string>> = {
     change another Node => apiserver/tests/auth_test.ts => a kubelet reads its own Node
     take another machine's pod range => apiserver/tests/auth_test.ts => or a pod range
     stop the routes between other machines => cluster/operations/machines/machines_test.ts => would harm the other machines
-    health and version alone answer strangers => apiserver/tests/token_test.ts => anonymous requests come to the configured paths alone
+    only health and version allow anonymous requests => apiserver/tests/token_test.ts => anonymous requests come to the configured paths alone
     encrypted values as they are => apiserver/tests/encryption_test.ts => without a word of plain text
-    approved unasked where RBAC grants => tests/integration/certificates_test.ts => approved unasked where RBAC says so, others wait
+    approved automatically where RBAC grants => tests/integration/certificates_test.ts => approved unasked where RBAC says so, others wait
     are exempt whatever is stored => apiserver/tests/flow_control_test.ts => exempt whatever flow control is stored
   `,
 };
